@@ -126,7 +126,12 @@ export interface SelectionOptions extends ChangeOptions {
   all?: boolean;
 }
 
-export interface RestoreOptions extends SelectionOptions {
+export interface BulkPatchOptions extends SelectionOptions {
+  /** Returns the result even if documents were left out. Otherwise the call finishes, and then fails with the problem 'incomplete'. */
+  allowIncomplete?: boolean;
+}
+
+export interface RestoreOptions extends BulkPatchOptions {
   /** A time after the mistake, to undo changes too: documents that were last written before this time get their earlier content back. */
   until?: string | Date;
 }
@@ -298,8 +303,18 @@ export interface Undo extends NamedRequest {
   until?: string;
 }
 
+export interface PatchResult extends Undo {
+  patched: number;
+  /** The number of matches that stay unchanged, because the patch does not fit them or would break a constraint. */
+  unfit: number;
+  /** Up to ten of the unfit documents; a repeated call may name fewer. Missing if none is named. */
+  unfitDocuments?: SkippedDocument[];
+}
+
 export interface RestoreResult extends NamedRequest {
   restored: number;
+  /** True if documents were left out that the call should have restored. Without allowIncomplete, the call then fails. */
+  incomplete?: boolean;
   /** The number of documents that were left as they are, although they may differ from their earlier content. */
   skipped: number;
   /** The first 100 skipped documents; a preview lists all. Missing if there are none. */
@@ -418,8 +433,11 @@ export type Amounts = Record<string, number | bigint>;
 
 /** The cluster refused a request, or did not respond in time. */
 export class ReplicaStoreError extends Error {
-  /** 'notApplied': the write was not applied, and will not be; 'unknown': it may have been, or may still be. */
-  readonly outcome: 'notApplied' | 'unknown';
+  /**
+   * 'notApplied': the write was not applied, and will not be; 'unknown': it may have been, or may still be; 'applied': it was applied, but has
+   * not achieved all that was asked, as with the problem 'incomplete'.
+   */
+  readonly outcome: 'notApplied' | 'unknown' | 'applied';
   /** The status of the response, such as 412; undefined if there was none in time. */
   readonly statusCode?: number;
   /** The problem's type, as listed in docs/reference/problem-types.md: 'precondition-failed'. isProblem() checks the spelling. */
@@ -434,6 +452,10 @@ export class ReplicaStoreError extends Error {
   readonly id?: string;
   /** The write's key. To find out whether the write was applied, repeat the call with this idempotencyKey: it is applied only once. */
   readonly idempotencyKey?: string;
+  /** For a bulk change or a restore that may have changed documents, the name for restore({ request }). */
+  readonly request?: string;
+  /** With 'incomplete': what the patch, the update or the restore would have returned with allowIncomplete. */
+  readonly result?: Partial<PatchResult & RestoreResult>;
   /** The write's position in the log, if it is known. */
   readonly position?: string;
   /** With 'not-unique': the name of the unique index. */
@@ -450,7 +472,8 @@ export class ReplicaStoreError extends Error {
 
 /** The types of docs/reference/problem-types.md. */
 export type ProblemType =
-  | 'acks-incomplete' | 'damaged-state' | 'foreign-host' | 'foreign-page' | 'history-gone' | 'idempotency-mismatch'
+  | 'acks-incomplete' | 'cursor-expired' | 'damaged-state' | 'foreign-host' | 'foreign-page' | 'history-gone'
+  | 'idempotency-mismatch' | 'incomplete'
   | 'internal-error' | 'invalid-batch' | 'invalid-document' | 'invalid-patch' | 'invalid-request' | 'invalid-schema'
   | 'key-refused' | 'key-required' | 'method-not-allowed' | 'moving' | 'needs-index' | 'no-leader' | 'no-quorum'
   | 'no-restore-point' | 'not-acceptable' | 'not-found' | 'not-ready' | 'not-unique' | 'outcome-unknown' | 'overloaded'
@@ -554,8 +577,8 @@ export interface ReplicaCollection<T> {
   summarize<Q extends object>(query?: QueryOf<Q>, options?: SummaryOptions): Promise<Summary>;
   /** Deletes all documents that match the filters, in steps. If the call fails after a step, the error's outcome is 'unknown'. */
   deleteWhere<Q extends object>(query: QueryOf<Q>, options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
-  /** Patches all documents that match the filters, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
-  patchWhere<Q extends object>(query: QueryOf<Q>, patch: Patch, options?: SelectionOptions): Promise<{ patched: number; unfit: number } & Undo>;
+  /** Patches all documents that match the filters, in steps. If the patch does not fit some, the others are patched, and the call fails with 'incomplete'. */
+  patchWhere<Q extends object>(query: QueryOf<Q>, patch: Patch, options?: BulkPatchOptions): Promise<PatchResult>;
   /** Returns the stored versions of a document, the newest first, also if it was deleted. */
   versions(id: Id, options?: CallOptions & Pick<ListOptions, 'pageSize'>): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
@@ -719,12 +742,12 @@ export interface ReplicaQuery<T> {
   watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
     options?: WatchOptions & PageShape<T, F> & Omission<O>
   ): AsyncGenerator<Page<Selected<T, F, O>>, void> & WatchState;
-  /** Patches all documents, in steps. unfit counts those to which the patch cannot be applied, which stay unchanged. */
+  /** Patches all documents, in steps. If the patch does not fit some, the others are patched, and the call fails with 'incomplete'. */
   patch(
-    patch: PatchOf<T>, options?: SelectionOptions & Expiry
-  ): Promise<{ patched: number; unfit: number } & Undo>;
-  /** Updates all documents, in steps. unfit counts those to which the update cannot be applied, which stay unchanged. */
-  modify(update: UpdateArgument<T>, options?: SelectionOptions & Expiry): Promise<{ patched: number; unfit: number } & Undo>;
+    patch: PatchOf<T>, options?: BulkPatchOptions & Expiry
+  ): Promise<PatchResult>;
+  /** Updates all documents, in steps. If the update does not fit some, the others are updated, and the call fails with 'incomplete'. */
+  modify(update: UpdateArgument<T>, options?: BulkPatchOptions & Expiry): Promise<PatchResult>;
   /** Updates the document that the filter names by the values of a unique index, or creates it. Returns the new document. */
   modifyFirst(update: UpdateArgument<T>, options: ModifyFirstOptions<T> & { upsert: true }): Promise<Document<Stored<T>>>;
   /** Updates the first document atomically, while it still matches. Returns the new document, or null if nothing matches. */
@@ -947,8 +970,8 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   >(query?: OrComputed<UrlFilters<T>>, options?: TotalsOptions<By, Sum, Min, Max, Avg>): Promise<Totals<T, By, Sum, Min, Max, Avg>>;
   deleteWhere(query: OrComputed<UrlFilters<T>>, options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
   patchWhere(
-    query: OrComputed<UrlFilters<T>>, patch: PatchOf<T>, options?: SelectionOptions
-  ): Promise<{ patched: number; unfit: number } & Undo>;
+    query: OrComputed<UrlFilters<T>>, patch: PatchOf<T>, options?: BulkPatchOptions
+  ): Promise<PatchResult>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore(
     at: string | Date | NamedRequest, query: OrComputed<UrlFilters<T>> | undefined, options: PreviewOptions

@@ -44,9 +44,10 @@ const OPTIONS_OF = {
   list: [...READ_OPTIONS, 'pageSize', 'sort', 'fields', 'omit', 'cursor'],
   page: [...READ_OPTIONS, 'limit', 'sort', 'fields', 'omit', 'cursor', 'offset', 'count'],
   summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone', 'sort', 'limit'],
-  where: [...WRITE_OPTIONS, 'all'],
+  deleteWhere: [...WRITE_OPTIONS, 'all'],
+  patchWhere: [...WRITE_OPTIONS, 'all', 'allowIncomplete'],
   versions: [...FRESHNESS_OPTIONS, 'pageSize'],
-  restore: [...WRITE_OPTIONS, 'until', 'all', 'preview', 'limit', 'cursor'],
+  restore: [...WRITE_OPTIONS, 'until', 'all', 'allowIncomplete', 'preview', 'limit', 'cursor'],
   schema: [...WRITE_OPTIONS, 'ifVersion'],
 };
 
@@ -290,7 +291,7 @@ export class ReplicaCollection {
    * @param {unknown} options
    */
   #changeWhere(method, query, body, options) {
-    const checked = checkOptions(options, OPTIONS_OF.where);
+    const checked = checkOptions(options, method === 'DELETE' ? OPTIONS_OF.deleteWhere : OPTIONS_OF.patchWhere);
     const parameters = selectionParameters(method, query, checked);
     return changeSelection(this.#connection, urlRoute(method, this.path, body), parameters, checked);
   }

@@ -46,6 +46,7 @@ export interface Options {
   until?: string;
   preview?: boolean;
   all?: boolean;
+  allowIncomplete?: boolean;
   upsert?: boolean;
   where?: unknown;
   undoable?: boolean;

@@ -54,6 +54,7 @@ const OPTION_CHECKS = {
   until: checkMoment,
   preview: among(true, false),
   all: among(true, false),
+  allowIncomplete: among(true, false),
   upsert: among(true, false),
   where: filter => filter, // filterText checks it
   undoable: among(true, false),

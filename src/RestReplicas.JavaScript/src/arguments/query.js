@@ -17,9 +17,13 @@ const QUOTES_ADVICE = 'A node would remove its quotes. Use where(), which takes 
 /**
  * Returns the parameters of a list. A search for nothing, as with an empty search box, is left out.
  * @param {unknown} query
+ * @returns {Parameter[]}
  */
 export function readQuery(query) {
-  return queryParameters(query, PAGE_PARAMETERS, withoutEmptySearch);
+  const parameters = queryParameters(query, PAGE_PARAMETERS, withoutEmptySearch);
+
+  // A node refuses a bare 'all' in a list, because it confirms a deletion at the same URL.
+  return isRecord(query) ? parameters.map(([name, value]) => [name === 'all' ? 'all[eq]' : name, value]) : parameters;
 }
 
 /**

@@ -46,6 +46,13 @@ export class Call {
   #isInDoubt = false;
 
   /**
+   * The last response that has named a bulk change. Its advice says whether a repeat can finish the change, so a later
+   * failure of another node must not hide it.
+   * @type {{ failed: KnownNode, setback: Setback } | undefined}
+   */
+  #named;
+
+  /**
    * The position that a node has to wait for, after one has answered with an older state than the session has seen.
    * @type {string | undefined}
    */
@@ -185,6 +192,10 @@ export class Call {
    */
   async #recover(failed, setback) {
     this.#isInDoubt ||= this.isWrite && setback.mayHaveWritten;
+    if (setback.request !== undefined) {
+      this.#named = { failed, setback };
+    }
+
     this.#checkNotAborted(); // before the node is blamed
     this.#failures++;
     this.#crashes += setback.isCrash ? 1 : 0;
@@ -203,8 +214,9 @@ export class Call {
     const backoff = Math.random() * Math.min(BACKOFF_STEP * this.#failures, MAX_BACKOFF);
     const delay = Math.max(next.backAt - performance.now(), backoff);
     if (delay >= this.#deadline.left || this.#crashes === MAX_CRASHES) {
-      const { reason, position, cause } = setback;
-      throw this.#unanswered(`failed: ${failed.address} ${reason}`, { position, cause });
+      const reported = this.#named ?? { failed, setback };
+      const { reason, position, cause } = reported.setback;
+      throw this.#unanswered(`failed: ${reported.failed.address} ${reason}`, { position, cause });
     }
 
     await pause(delay, this.#request.options.signal);
@@ -282,6 +294,9 @@ export class Call {
       holder: problem.holder,
       ids: problem.ids,
       errors: problem.errors,
+      ...this.isWrite && problem.outcome === 'committed' && { outcome: 'applied' },
+      ...this.isWrite && problem.outcome === 'unknown' && { outcome: 'unknown' },
+      ...reply.request !== undefined && { request: reply.request },
     });
   }
 
@@ -315,7 +330,10 @@ export class Call {
    * @param {Partial<api.ReplicaStoreError>} details
    */
   #unanswered(event, details) {
-    const advice = this.#request.advice ?? 'repeat it with the same idempotencyKey to learn that';
+    const name = this.#named?.setback.request;
+    const advice = name === undefined
+      ? this.#request.advice ?? 'repeat it with the same idempotencyKey to learn that'
+      : `the request's name, for an undo, is ${name}`;
     const outcome = this.#isInDoubt ? ` It may have happened: ${advice}.` : ' It did not happen.';
     return this.#error(`${this.title} ${event}.${this.isWrite ? outcome : ''}`, details);
   }
@@ -326,7 +344,9 @@ export class Call {
    */
   #error(message, details) {
     const outcome = this.#isInDoubt ? 'unknown' : 'notApplied';
-    return new ReplicaStoreError(message, { outcome, idempotencyKey: this.#headers['idempotency-key'], ...details });
+    const idempotencyKey = this.#headers['idempotency-key'];
+    const named = this.#named && { request: this.#named.setback.request };
+    return new ReplicaStoreError(message, { outcome, idempotencyKey, ...named, ...details });
   }
 }
 

@@ -11,6 +11,7 @@ import { wasNotSent } from './attempt.js';
  * @property {boolean} [isSilence] Whether the node may only be slow.
  * @property {boolean} [isCrash] Whether the request may have caused an error in the node.
  * @property {string} [position]
+ * @property {string} [request] The name of a bulk change that may have changed documents.
  * @property {unknown} [cause]
  */
 
@@ -54,6 +55,7 @@ export function setbackOfReply(reply) {
     mayHaveWritten: outcome === undefined ? [500, 502, 504].includes(status) : outcome !== 'none',
     isCrash: status === 500,
     position,
+    request: reply.request,
   };
 }
 

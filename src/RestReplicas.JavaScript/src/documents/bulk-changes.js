@@ -3,11 +3,12 @@
 import { createName, nameText } from '../arguments/names.js';
 import { changeQuery, replaceParameter, valueOf, withParameters } from '../arguments/query.js';
 import { isRecord } from '../arguments/values.js';
-import { ReplicaStoreError } from '../shared/errors.js';
+import { isProblem, ReplicaStoreError } from '../shared/errors.js';
+import { incompletePatch, incompleteRestore } from './incomplete.js';
 import { inParts, PAGE_WORK } from './pages.js';
 import { documentOfItem, readDocument } from './reading.js';
 import { urlRoute } from './routes.js';
-import { restoreTarget, withRequest } from './undo.js';
+import { restoreTarget, undoAdvice, withRequest } from './undo.js';
 
 /** @import * as api from '../../restreplicas.js' */
 /** @import { Connection } from '../cluster/connection.js' */
@@ -15,6 +16,7 @@ import { restoreTarget, withRequest } from './undo.js';
 
 /** As many as a node names in one response. */
 const MAX_NAMED = 100;
+const MAX_NAMED_UNFIT = 10;
 
 /** A node would take filters with these names for parameters, and change more documents. */
 const SELECTION_PARAMETERS = ['timeout', 'acks', 'all'];
@@ -96,7 +98,7 @@ function misplacedRestoreOption(query, filters, options) {
     return 'all';
   }
 
-  const names = /** @type {const} */ (['until', 'idempotencyKey']);
+  const names = /** @type {const} */ (['until', 'idempotencyKey', 'allowIncomplete']);
   return names.find(name => Object.hasOwn(query, name) && options[name] === undefined);
 }
 
@@ -110,7 +112,7 @@ function withConfirmation(filters, options) {
 
 /**
  * Sends requests until all matching documents are changed. Returns the sums of their counts, and the positions before
- * and after the change.
+ * and after the change. Throws at the end if documents were left out, unless the options allow that.
  * @param {Connection} connection
  * @param {QueryRoute} route
  * @param {Parameter[]} parameters
@@ -130,13 +132,19 @@ export async function changeSelection(connection, route, parameters, options) {
 
     const { next, ...step } = reply.json();
     progress.add(step, reply.undo);
-    progress.request = reply.request;
+    progress.request = reply.request ?? progress.request;
     if (!next) {
-      return progress;
+      break;
     }
 
     query = replaceParameter(query, 'cursor', next);
   }
+
+  if (!options.allowIncomplete) {
+    progress.checkComplete(keyed.idempotencyKey);
+  }
+
+  return progress;
 }
 
 /**
@@ -190,6 +198,12 @@ class SelectionProgress {
   /** @type {api.SkippedDocument[]} */
   skippedDocuments = [];
 
+  /** @type {api.SkippedDocument[]} */
+  unfitDocuments = [];
+
+  /** Whether a restore has left out a document that it should have restored. */
+  incomplete = false;
+
   mayBeIncomplete = false;
 
   /** @type {api.Undo} */
@@ -209,6 +223,8 @@ class SelectionProgress {
 
     this.conflicting = [...this.conflicting, ...step.conflicting ?? []].slice(0, MAX_NAMED);
     this.skippedDocuments = [...this.skippedDocuments, ...step.skippedDocuments ?? []].slice(0, MAX_NAMED);
+    this.unfitDocuments = [...this.unfitDocuments, ...step.unfitDocuments ?? []].slice(0, MAX_NAMED_UNFIT);
+    this.incomplete ||= step.incomplete === true;
     this.mayBeIncomplete ||= step.mayBeIncomplete === true;
     if (at !== undefined) {
       this.undo.at ??= at;
@@ -223,8 +239,11 @@ class SelectionProgress {
     return withRequest({ deleted: this.counts.deleted, ...this.undo }, this.request);
   }
 
+  /** @returns {api.PatchResult} */
   ofPatch() {
-    return withRequest({ patched: this.counts.patched, unfit: this.counts.unfit, ...this.undo }, this.request);
+    const { patched, unfit } = this.counts;
+    const named = this.unfitDocuments.length > 0 && { unfitDocuments: this.unfitDocuments };
+    return withRequest({ patched, unfit, ...named, ...this.undo }, this.request);
   }
 
   /** @returns {api.RestoreResult} */
@@ -234,11 +253,26 @@ class SelectionProgress {
       restored,
       skipped,
       ...this.skippedDocuments.length > 0 && { skippedDocuments: this.skippedDocuments },
+      ...this.incomplete && { incomplete: true },
       ...this.mayBeIncomplete && { mayBeIncomplete: true },
       ...conflicts > 0 && { conflicts, conflicting: this.conflicting },
       ...invalid > 0 && { invalid },
     };
     return withRequest(result, this.request);
+  }
+
+  /**
+   * Throws if the finished change has left out documents.
+   * @param {string} idempotencyKey
+   */
+  checkComplete(idempotencyKey) {
+    if (this.counts.unfit > 0) {
+      throw incompletePatch(this.ofPatch(), idempotencyKey);
+    }
+
+    if (this.incomplete) {
+      throw incompleteRestore(this.ofRestore(), idempotencyKey);
+    }
   }
 
   /**
@@ -252,9 +286,14 @@ class SelectionProgress {
       return error;
     }
 
-    const undo = this.request === undefined ? '' : `To undo that, call restore({ request: '${this.request}' }). `;
-    const message = `The call has stopped after it changed ${done} documents. ${undo}`
-      + `To continue, repeat it with the same idempotencyKey. Its last request: ${error.message}`;
-    return new ReplicaStoreError(message, { ...error, idempotencyKey, outcome: 'unknown' });
+    // After a cursor has expired, the key would start the change again. A node that names the request gives its own
+    // advice.
+    const { request } = Object(error);
+    const canContinue = !isProblem(error, 'cursor-expired') && request === undefined;
+    const advice = canContinue ? 'To continue, repeat the call with the same idempotencyKey. ' : '';
+    const message = `The call has stopped after it changed ${done} documents. ${undoAdvice(this.request)}${advice}`
+      + `Its last request: ${error.message}`;
+    const details = { ...error, idempotencyKey, request: this.request ?? request };
+    return new ReplicaStoreError(message, { ...details, outcome: 'unknown' });
   }
 }

@@ -15,6 +15,14 @@ export function withRequest(result, request) {
 }
 
 /**
+ * Returns a sentence and a space for an error's message, or nothing if the request has no name.
+ * @param {string | undefined} request
+ */
+export function undoAdvice(request) {
+  return request === undefined ? '' : `To undo the changes, call restore({ request: '${request}' }). `;
+}
+
+/**
  * Returns the parameter for the first argument of restore.
  * @param {unknown} target a time, the name of a request, or an object with that name
  * @returns {Record<string, string>}

@@ -26,10 +26,10 @@ const QUERY_OPTIONS_OF = {
   all: [...READ_OPTIONS, 'sort', 'fields', 'omit'],
   watch: [...CALL_OPTIONS, 'onStatus', 'sort', 'fields', 'omit', 'limit', 'cursor', 'count'],
   summarize: [...READ_OPTIONS, 'group', 'sum', 'min', 'max', 'avg', 'zone', 'sort', 'limit'],
-  patch: [...WRITE_OPTIONS, 'all', 'expires'],
+  patch: [...WRITE_OPTIONS, 'all', 'allowIncomplete', 'expires'],
   modifyFirst: [...WRITE_OPTIONS, 'sort', 'upsert', 'expires'],
   delete: [...WRITE_OPTIONS, 'all'],
-  restore: [...WRITE_OPTIONS, 'until', 'all', 'preview', 'limit', 'cursor'],
+  restore: [...WRITE_OPTIONS, 'until', 'all', 'allowIncomplete', 'preview', 'limit', 'cursor'],
 };
 
 /**

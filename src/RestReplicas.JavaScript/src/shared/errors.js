@@ -5,7 +5,7 @@
  * @implements {api.ReplicaStoreError}
  */
 export class ReplicaStoreError extends Error {
-  /** @type {'notApplied' | 'unknown'} */
+  /** @type {api.ReplicaStoreError['outcome']} */
   outcome = 'notApplied';
 
   /**

@@ -47,7 +47,8 @@ test('restore and its preview name the documents that a unique index keeps out',
   await guests.put('bob', { email: 'a@b' });
   const conflicting = [{ id: 'ann', index: 'email', holder: 'bob' }];
   same((await guests.restore(at, {}, { until, preview: true })).conflicting, conflicting);
-  same(await guests.restore(at, {}, { until }), { restored: 0, skipped: 0, conflicts: 1, conflicting });
+  const { result } = await refused(guests.restore(at, {}, { until }));
+  same(result, { restored: 0, skipped: 0, incomplete: true, conflicts: 1, conflicting });
 });
 
 test('A schema is stored, read and deleted, and the error for a violation points to the field', async () => {

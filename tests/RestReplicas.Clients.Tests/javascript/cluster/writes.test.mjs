@@ -27,7 +27,7 @@ test('Concurrent increments each return a different running number, and add deci
 test('patchWhere and deleteWhere change the documents that match, and a misspelled filter is refused', async () => {
   const bookings = await tenBookings();
   const patch = [{ op: 'test', path: '/n', value: 1 }, { op: 'add', path: '/paid', value: true }];
-  const { patched, unfit } = await bookings.patchWhere({ room: 1 }, patch);
+  const { patched, unfit } = await bookings.patchWhere({ room: 1 }, patch, { allowIncomplete: true });
   const { deleted } = await bookings.deleteWhere(new URLSearchParams('room=1&paid[exists]=false'));
   same([patched, unfit, deleted, await listedIds(bookings, { room: 1 })], [1, 4, 4, 'b1']);
   same((await refused(bookings.deleteWhere({ 'rooom[ne]': 1 }))).statusCode, 400);

@@ -93,10 +93,11 @@ test('If deleteWhere cannot send its second step, the error is no TypeError', as
 test('restore adds up the counts and conflicts of its steps', async () => {
   const conflict = (/** @type {string} */ id) => ({ id, index: 'night', holder: 'h' });
   const { books } = stubbed(inTurn(
-    json(200, { restored: 1, skipped: 2, conflicts: 1, conflicting: [conflict('a')], invalid: 0, next: 'c1' }),
+    json(200, { restored: 1, skipped: 2, conflicts: 1, conflicting: [conflict('a')], incomplete: true, next: 'c1' }),
     json(200, { restored: 2, skipped: 1, conflicts: 1, conflicting: [conflict('b')], invalid: 0, next: null })));
   const conflicting = ['a', 'b'].map(conflict);
-  same(await books.restore('2026'), { restored: 3, skipped: 3, conflicts: 2, conflicting });
+  const result = await books.restore('2026', {}, { allowIncomplete: true });
+  same(result, { restored: 3, skipped: 3, incomplete: true, conflicts: 2, conflicting });
 });
 
 test('putIndex repeats its request while documents are checked, and reports a duplicate', async () => {

@@ -145,7 +145,8 @@ test('count adds up all pages', async () => {
 
 test("A query's patch follows its cursor with one idempotency key, and keeps the digits of its text", async () => {
   const { books, sent } = stubbed(inTurn(json(200, { patched: 2, next: 'c1' }), json(200, { patched: 1, unfit: 1 })));
-  same(await books.where({}).patch('{"n":1.10}', { all: true, expires: '1h' }), { patched: 3, unfit: 1 });
+  const options = { all: true, allowIncomplete: true, expires: '1h' };
+  same(await books.where({}).patch('{"n":1.10}', options), { patched: 3, unfit: 1 });
   same([sent[1].target, sent[1].body], ['/_patch', '{"patch":{"n":1.10},"all":true,"cursor":"c1","expires":"1h"}']);
   same(sent[1].headers['idempotency-key'], sent[0].headers['idempotency-key']);
 });
