@@ -59,6 +59,33 @@ public sealed class DashboardRemovalTests(ServedCluster served) : DashboardTest(
     }
 
     [Fact]
+    public async Task A_deletion_sends_all_parts_with_one_key_and_a_refused_part_says_how_far_it_has_come()
+    {
+        const string Expired = """{"type":"cursor-expired","title":"Expired.","detail":"Nothing was changed.","outcome":"none"}""";
+        var keys = new ConcurrentQueue<string>();
+        await Task.WhenAll(Enumerable.Range(1, 3).Select(id => Served.Put($"/v1/stopped/{id}?acks=all", """{"n":1}""")));
+        await Page.RouteAsync("**/v1/stopped/_delete*", route =>
+        {
+            keys.Enqueue(route.Request.Headers["idempotency-key"]);
+            var query = JsonNode.Parse(route.Request.PostData!)!;
+            query["limit"] = 2;
+            return query["cursor"] is null
+                ? route.ContinueAsync(new() { PostData = Encoding.UTF8.GetBytes(query.ToJsonString()) })
+                : route.FulfillAsync(new() { Status = 410, ContentType = "application/problem+json", Body = Expired });
+        });
+        await Open("data/stopped");
+        await Expect(Ids).ToHaveCountAsync(3);
+        await Filter("n", comparison: null, "1");
+
+        await Delete("Delete 3 matching …", "Delete 3 matching?", "You can undo this");
+
+        await Expect(Page.GetByText("The change has stopped after 2 documents.")).ToBeVisibleAsync();
+        Assert.Single(keys.Distinct());
+        await Button("Undo").ClickAsync();
+        await Expect(Ids).ToHaveCountAsync(3);
+    }
+
+    [Fact]
     public async Task Undo_restores_a_deleted_document_byte_for_byte()
     {
         const string Document = "{ \"n\": 1.00 }";

@@ -43,6 +43,7 @@ import { parse } from './json.js';
  * @property {string} [body]
  * @property {AbortSignal} [signal]
  * @property {Action} [action] to which a write belongs, so that the user can repeat it safely
+ * @property {string} [idempotencyKey] in place of an action, for a write that takes several requests
  */
 
 /** The number of pages that are read without asking the user. */

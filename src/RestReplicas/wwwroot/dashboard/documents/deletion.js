@@ -1,7 +1,7 @@
 // @ts-check
 // Deletes one document, and undoes that.
 
-import { asRefusal, call, find, hasExpired, JSON_BODY, pathTo } from '../data/api.js';
+import { asRefusal, call, find, hasExpired, IN_PARTS, JSON_BODY, pathTo } from '../data/api.js';
 import { announceChange } from '../data/live.js';
 import { Message } from '../data/messages.js';
 import { busy, failure, notice } from '../data/parts.js';
@@ -90,7 +90,8 @@ async function restore({ collection, id }, { request }, action) {
   }
 
   const query = new URLSearchParams({ '.request': request, '.id': id });
-  const response = await call(`${pathTo(collection, '_restore')}?${query}`, { method: 'POST', action });
+  const options = { method: 'POST', headers: IN_PARTS, action }; // so that a document that is left out is no refusal
+  const response = await call(`${pathTo(collection, '_restore')}?${query}`, options);
   const { restored } = await response.json();
   return restored === 1;
 }

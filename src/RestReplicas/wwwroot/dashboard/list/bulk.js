@@ -1,16 +1,15 @@
 // @ts-check
 // Deletes or restores all documents that filters select.
 
-import { asRefusal, callWithQuery, IN_PARTS, pathTo } from '../data/api.js';
+import { asRefusal, callWithQuery, IN_PARTS, pathTo, Refusal } from '../data/api.js';
 import { nameOf } from '../data/fields.js';
 import { announceChange } from '../data/live.js';
 import { busy, documentLink, notice } from '../data/parts.js';
 import { count, documents } from '../data/formatting.js';
 import { pathsOfIndex } from '../constraints/indexing.js';
-import { Action, isUnsettled } from '../shared/action.js';
+import { generateId, isUnsettled } from '../shared/action.js';
 import { make } from '../shared/dom.js';
 
-/** @import { Refusal } from '../data/api.js' */
 /** @typedef {{ id: string, index: string, holder: string | null }} Conflict */
 /** @typedef {{ conflicts: number, conflicting: Conflict[] }} Conflicts */
 
@@ -48,7 +47,7 @@ const KINDS = {
 export function changeAll(kind, collection, selection, show) {
   const { method, route, doing } = KINDS[kind];
   const query = new URLSearchParams(selection);
-  const options = { method, headers: IN_PARTS, action: new Action() };
+  const options = { method, headers: IN_PARTS, idempotencyKey: generateId() };
   /** @type {Result} */
   const result = { number: 0, skipped: 0, conflicts: 0, conflicting: [] };
 
@@ -75,7 +74,7 @@ export function changeAll(kind, collection, selection, show) {
 
       return result;
     } catch (error) {
-      const refusal = asRefusal(error);
+      const refusal = afterParts(asRefusal(error), result.number);
       return { ...result, refusal, resume: isUnsettled(refusal.status) ? run : undefined };
     } finally {
       announceChange('own');
@@ -83,6 +82,21 @@ export function changeAll(kind, collection, selection, show) {
   }
 
   return run();
+}
+
+/**
+ * Returns the refusal of one request as that of the whole change. Its own words may say that nothing was changed.
+ * @param {Refusal} refusal
+ * @param {number} changed by the earlier requests
+ */
+function afterParts(refusal, changed) {
+  if (changed === 0) {
+    return refusal;
+  }
+
+  const { status, problem } = refusal;
+  const detail = `The change has stopped after ${documents(changed)}. Its last request: ${problem.detail}`;
+  return new Refusal(status, { ...problem, detail });
 }
 
 /**

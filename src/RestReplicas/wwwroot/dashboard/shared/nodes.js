@@ -71,7 +71,8 @@ async function fetchAny(path, { headers, ...options }) {
     }
 
     const detail = error.outcome === 'unknown' ? 'It is not known whether this was done. Trying again is safe.' : 'Nothing was changed. Try again a little later.';
-    return new Response(JSON.stringify({ title: 'No node could answer in time.', detail }), { status: 504 });
+    const advice = error.request ? ` If it fails again, check the documents. The request's name, for an undo, is ${error.request}.` : '';
+    return new Response(JSON.stringify({ title: 'No node could answer in time.', detail: detail + advice }), { status: 504 });
   }
 }
 
