@@ -86,7 +86,8 @@ public sealed class IncompleteChangeTests
     [Fact]
     public async Task A_refused_later_part_is_not_applied_if_the_earlier_parts_have_changed_nothing()
     {
-        using var nodes = InTurn(Answer(HttpStatusCode.OK, """{"deleted":0,"next":"c1"}"""), Refusal(HttpStatusCode.Gone, "cursor-expired"));
+        var empty = Answer(HttpStatusCode.OK, """{"deleted":0,"next":"c1"}""");
+        using var nodes = InTurn(empty, Refusal(HttpStatusCode.Gone, "cursor-expired"));
 
         var error = await Assert.ThrowsAsync<ReplicaStoreException>(() => nodes.Counters().Query().DeleteAsync(true, "k", Cancelled));
 
