@@ -51,11 +51,14 @@ public static class ClusterLevel
     /// <summary>The steps of a bulk change name their request, so that it can be undone alone.</summary>
     public const int RequestNames = 8;
 
+    /// <summary>A bulk change has a record of its progress, which each step advances.</summary>
+    public const int BulkRecords = 9;
+
     /// <summary>
     /// The newest level of the previous release. Every peer must read it, and a leader raises a lower level to it before it serves.
     /// </summary>
     public const int OldestServed = 8;
 
     /// <summary>The newest level that this release knows. Until that level is complete, nodes offer it only in tests.</summary>
-    public const int Newest = 8;
+    public const int Newest = 9;
 }

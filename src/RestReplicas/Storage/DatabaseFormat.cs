@@ -225,6 +225,17 @@ internal static class DatabaseFormat
             PRIMARY KEY (first, first_term, idx)
         ) STRICT, WITHOUT ROWID;
         """,
+
+        // To the ninth level: for ClusterLevel.BulkRecords.
+        """
+        CREATE TABLE bulk_changes (
+            number INTEGER PRIMARY KEY,
+            idx INTEGER NOT NULL UNIQUE,
+            key BLOB UNIQUE,
+            hash BLOB NOT NULL,
+            record BLOB NOT NULL
+        ) STRICT;
+        """,
     ];
 
     /// <summary>Creates a database with a new disk id. It is synced when this returns.</summary>

@@ -41,6 +41,8 @@ internal readonly record struct FileFormat(int Level)
 
     public bool HasRequestNames => Level >= ClusterLevel.RequestNames;
 
+    public bool HasBulkRecords => Level >= ClusterLevel.BulkRecords;
+
     /// <summary>The times that indexes store, and queries compare, as instants.</summary>
     public InstantForms Instants => InstantKey.FormsAt(Level);
 

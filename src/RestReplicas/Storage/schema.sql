@@ -230,6 +230,19 @@ CREATE TABLE idempotency (
 ) STRICT;
 
 
+-- BULK CHANGES
+
+-- Digest. One record for each bulk change, restore or erasure that a key or a cursor leads to (BulkRecord). The hash covers "record",
+-- from which the other columns follow.
+CREATE TABLE bulk_changes (
+    number INTEGER PRIMARY KEY,         -- the index of the entry that created the record
+    idx INTEGER NOT NULL UNIQUE,        -- the index of the entry that advanced it last; the lowest is removed first
+    key BLOB UNIQUE,                    -- KeyHash.Name of the request's idempotency key; NULL if only cursors lead to the record
+    hash BLOB NOT NULL,
+    record BLOB NOT NULL
+) STRICT;
+
+
 -- RESTORE POINTS
 
 -- Replicated. The lasting restore points. A row stands for the state before the entry idx, and has the previous entry's timestamp.

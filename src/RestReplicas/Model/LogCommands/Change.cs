@@ -54,6 +54,16 @@ public abstract record Change(string Collection, string Id, Condition? Condition
     /// <param name="Id">The key's SHA-256, in lower-case hexadecimal.</param>
     public sealed record RevokeKey(string Id) : Change("", Id, null);
 
+    /// <summary>
+    /// Advances the record of a bulk change, if it is where the step began. Otherwise the command is stale. It is the last change of its
+    /// command, has no result in the outcome, and needs <see cref="ClusterLevel.BulkRecords"/>.
+    /// </summary>
+    /// <param name="From">The record's version when the step began; null to create the record.</param>
+    /// <param name="Key">The key that leads to the record from now on; null if only cursors do.</param>
+    /// <param name="To">The progress after the step, without the step's own position.</param>
+    public sealed record AdvanceRecord(string Collection, BulkKind Kind, RecordVersion? From, KeyHash? Key, BulkProgress To)
+        : Change(Collection, "", null);
+
     /// <summary>Changes nothing. The command fails if the condition does not match.</summary>
     /// <param name="Refusal">
     /// An error that the leader found in the version that the condition names: if the condition matches, the command

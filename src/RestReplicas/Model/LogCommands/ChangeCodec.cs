@@ -23,6 +23,7 @@ internal static class ChangeCodec
         DeleteSchema = 15,
         PutUndoingExpiry = 16,
         RevokeKey = 17,
+        AdvanceRecord = 18,
     }
 
     private enum ConditionTag : byte
@@ -56,6 +57,7 @@ internal static class ChangeCodec
             Change.RemoveHidden => ChangeTag.RemoveHidden,
             Change.Delete => ChangeTag.Delete,
             Change.RevokeKey => ChangeTag.RevokeKey,
+            Change.AdvanceRecord => ChangeTag.AdvanceRecord,
             Change.Forget => ChangeTag.Forget,
             Change.Check => ChangeTag.Check,
             Change.PutIndex => ChangeTag.PutIndex,
@@ -89,6 +91,9 @@ internal static class ChangeCodec
                 break;
             case Change.Check check:
                 Write(writer, check.Refusal);
+                break;
+            case Change.AdvanceRecord advance:
+                BulkCodec.Write(writer, advance);
                 break;
             case Change.PutIndex index:
                 writer.Text(index.Path);
@@ -156,6 +161,7 @@ internal static class ChangeCodec
             ChangeTag.RemoveHidden => new Change.RemoveHidden(collection, id, reader.Position()),
             ChangeTag.Delete => new Change.Delete(collection, id, condition),
             ChangeTag.RevokeKey => new Change.RevokeKey(id),
+            ChangeTag.AdvanceRecord => BulkCodec.ReadAdvance(reader, collection),
             ChangeTag.Forget => new Change.Forget(collection, id),
             ChangeTag.Check when condition is not null => new Change.Check(collection, id, condition, ReadRefusal(reader)),
             ChangeTag.PutIndex => new Change.PutIndex(collection, id, reader.Text()),

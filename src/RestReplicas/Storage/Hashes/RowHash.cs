@@ -62,6 +62,8 @@ internal ref struct RowHash
 
     public static UInt128 OfRevocation(string key) => new RowHash('v').Add(key).Finish();
 
+    public static UInt128 OfBulkRecord(ReadOnlySpan<byte> record) => new RowHash('b').Add(record).Finish();
+
     public static UInt128 OfNode(
         string clusterName,
         ReadOnlySpan<byte> disk,

@@ -11,6 +11,7 @@ internal enum DigestTable
     Constraints = 5,
     UniqueEntries = 6,
     Revocations = 7,
+    BulkRecords = 8,
 }
 
 /// <summary>Adds the hash of each inserted row to the digest, and subtracts that of each deleted one.</summary>

@@ -43,6 +43,18 @@ internal sealed class RequestSteps(SqliteConnection connection, RequestName requ
         return find.Bind(1, First).Bind(2, request.First.Term.Value).Bind(3, index).Step();
     }
 
+    /// <summary>Returns the request's first step after an index; null if none is recorded.</summary>
+    public Position? FindAfter(long index)
+    {
+        using var find = connection.Rent(
+            $"""
+            SELECT (SELECT term FROM terms WHERE terms.first <= idx ORDER BY terms.first DESC LIMIT 1), idx
+            {OfRequest} AND idx > ?3 ORDER BY idx LIMIT 1
+            """);
+        var isFound = find.Bind(1, First).Bind(2, request.First.Term.Value).Bind(3, index).Step();
+        return isFound ? new Position(new Term(find.Long(0)), find.Long(1)) : null;
+    }
+
     public bool HaveEnded(DocumentRow version) => version.End is { } end && Include(end.Index);
 
     private static long ReadLast(SqliteConnection connection, Position first)

@@ -149,7 +149,7 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
         var wasQuiet = _activity is { Previous: <= QuietEntries, Current: <= QuietEntries };
         var isOfLeader =
             command?.Changes is [Change.RemoveHidden or ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveUniqueEntries, ..];
-        var isOfClient = !isOfLeader && command?.Changes is not (null or [Change.Check]);
+        var isOfClient = !isOfLeader && command?.Changes is not (null or [Change.Check or Change.AdvanceRecord]);
         if (isOfClient && _activity.Current <= QuietEntries)
         {
             _activity = _activity with { Current = _activity.Current + 1 };

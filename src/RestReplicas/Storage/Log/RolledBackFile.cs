@@ -53,7 +53,7 @@ internal static class RolledBackFile
         try
         {
             var command = CommandCodec.Decode(entry.Payload);
-            var changes = command.Changes.Select(Describe).ToArray();
+            var changes = command.Changes.Where(change => change is not Change.AdvanceRecord).Select(Describe).ToArray();
             if (command.Key is { Value.Length: > 0 } key) // newer entries contain only the key's hash
             {
                 line["idempotencyKey"] = key.Value;

@@ -1,4 +1,5 @@
 using Dapper;
+using RestReplicas.Storage.BulkChanges;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
@@ -33,6 +34,7 @@ internal static class HashRebuilder
         digest += RebuildIndexDefinitions(connection);
         digest += format.HasConstraints ? RebuildConstraints(connection) : UInt128.Zero;
         digest += format.HasRevocations ? RevocationTable.Rebuild(connection) : UInt128.Zero;
+        digest += format.HasBulkRecords ? BulkRecordTable.DeleteDamaged(connection) : UInt128.Zero;
         connection.Execute($"UPDATE index_contents SET state = {(int)IndexState.Clearing}");
         using var reindex = new SqliteStatement(connection, "REINDEX");
         reindex.Run();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RestReplicas.Storage.BulkChanges;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.History;
@@ -26,6 +27,7 @@ internal sealed class StateMachine
     private readonly ConstraintTable _constraints;
     private readonly UniqueEntryTable _uniqueEntries;
     private readonly RevocationTable _revocations;
+    private readonly BulkRecordTable _bulkRecords;
     private readonly UniqueIndexBuilder _uniqueIndexes;
     private readonly OutcomeRow _outcomeRow = new();
     private readonly List<(string Collection, string Id)> _changed = [];
@@ -52,6 +54,7 @@ internal sealed class StateMachine
         _uniqueIndexes = new(connection, _indexes, _constraints, _uniqueEntries, _removals);
         Keys = new(connection, _digest);
         _revocations = new(connection, _digest);
+        _bulkRecords = new(connection, _digest);
         _outcomes = connection.Prepare("INSERT INTO outcomes (last, first, outcomes) VALUES (?1, ?2, ?3)");
         _position = connection.Prepare("UPDATE applied SET idx = ?1, term = ?2, digest = ?3");
         _applied = connection.Prepare("SELECT term, idx, digest FROM applied");
@@ -118,6 +121,11 @@ internal sealed class StateMachine
             Keys.Prepare(entry.Timestamp);
         }
 
+        if (_format.HasBulkRecords)
+        {
+            _bulkRecords.RemoveExpired(entry.Timestamp);
+        }
+
         var command = entry.Kind == EntryKind.Command ? CommandCodec.Decode(entry.Payload) : null;
         History.Begin(entry, before, command);
         var (outcome, encoded) = entry.Kind switch
@@ -159,6 +167,7 @@ internal sealed class StateMachine
         Erasures.Load();
         _constraints.Reset();
         _revocations.Reset();
+        _bulkRecords.Reset();
         Indexes.Reset();
 
         // Reload the keys only if the rollback affected them: there may be a million, and a leader must know them while a job finds no
@@ -220,8 +229,27 @@ internal sealed class StateMachine
         [ConstraintChange.CheckUniqueIndex step] => _uniqueIndexes.Apply(step),
         [ConstraintChange.RemoveUniqueEntries removal] => _uniqueEntries.Apply(removal),
         [ConstraintChange schema] => _constraints.ChangeSchema(schema, entry),
+        [.., Change.AdvanceRecord advance] => ApplyStep(command, advance, entry),
         _ => ApplyDocuments(command, entry),
     };
+
+    /// <summary>Changes the documents of a bulk change's step and advances its record: both, or neither.</summary>
+    private Outcome ApplyStep(Command command, Change.AdvanceRecord advance, Entry entry)
+    {
+        var documents = command.Changes.SkipLast(1).ToList();
+        if (!_bulkRecords.Allows(advance, entry.Timestamp))
+        {
+            return new Outcome.Stale(documents.Count);
+        }
+
+        var outcome = ApplyDocuments(command with { Changes = documents }, entry);
+        if (outcome is Outcome.Done)
+        {
+            _bulkRecords.Apply(advance, entry, hasChanges: documents.Count > 0);
+        }
+
+        return outcome;
+    }
 
     /// <summary>Deletes an index. The history has only plain indexes, because a restore must not bring a constraint back.</summary>
     private Outcome DeleteIndex(Change change, Entry entry)

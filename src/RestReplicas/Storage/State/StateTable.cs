@@ -1,3 +1,4 @@
+using RestReplicas.Storage.BulkChanges;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Hashes;
 using RestReplicas.Storage.Idempotency;
@@ -41,6 +42,11 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
             tables.Add(new(RevocationTable.Query, "number", CheckRevocation));
         }
 
+        if (format.HasBulkRecords)
+        {
+            tables.Add(new(BulkRecord.Query, "number", CheckBulkRecord));
+        }
+
         return tables;
     }
 
@@ -82,6 +88,12 @@ internal sealed record StateTable(string Rows, string Number, Func<SqliteStateme
     {
         var (number, key, hash) = RevocationTable.ReadRow(statement);
         return new(number, hash, key.Length);
+    }
+
+    private static CheckedRow CheckBulkRecord(SqliteStatement statement)
+    {
+        var record = BulkRecord.Read(statement);
+        return new(record.Number, record.ComputeHash(), record.Progress.Place.Length);
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Reflection;
 using Microsoft.Data.Sqlite;
 using RestReplicas.Model.Indexes;
+using RestReplicas.Storage.BulkChanges;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Sqlite;
 using RestReplicas.Storage.State;
@@ -37,6 +38,12 @@ internal static class CacheDump
         _ = state.State;
         state.Keys.PrepareTrim(0);
         typeof(IndexContents).GetMethod("Load", Members)!.Invoke(state.Indexes, null);
+        if (state.State.Format.HasBulkRecords)
+        {
+            var records = (BulkRecordTable)typeof(StateMachine).GetField("_bulkRecords", Members)!.GetValue(state)!;
+            records.RemoveExpired(now: 0); // removes nothing
+        }
+
         return Of((object)state);
     }
 
@@ -58,6 +65,9 @@ internal static class CacheDump
                 break;
             case byte[] bytes:
                 lines.Add($"{path} = {Convert.ToHexString(bytes)}");
+                break;
+            case ReadOnlyMemory<byte> memory:
+                Add(lines, path, memory.ToArray(), visited);
                 break;
             case ByteWriter writer:
                 Add(lines, path, writer.Written.ToArray(), visited);

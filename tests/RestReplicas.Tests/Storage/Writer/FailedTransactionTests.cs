@@ -1,3 +1,4 @@
+using RestReplicas.Model.BulkChanges;
 using static RestReplicas.Tests.Storage.Constraints.ConstraintCommands;
 using static RestReplicas.Tests.Storage.StoreWorld;
 
@@ -71,6 +72,10 @@ public sealed class FailedTransactionTests : FolderTest
         var kept = log.Entries.Last(entry => entry.Index > 1 && CommandCodec.Decode(entry.Payload).Changes[0].Id == "kept").Position;
         log.Add(CommandOf(new Change.RemoveHidden("things", "kept", kept)));
         log.Add(CommandOf(new Change.RemoveHidden("things", Id: "", emptiedAt)));
+        var progress = new BulkProgress("d0"u8.ToArray(), Counts: default, IsFinished: false);
+        var firstStep = new Change.AdvanceRecord("things", BulkKind.Patch, From: null, Key("bulk").Hash, progress);
+        var created = log.Add(CommandOf(firstStep)).Entries[^1].Position;
+        log.Add(CommandOf(firstStep with { From = new RecordVersion(created, created) }));
         log.AddRandom(3).Add(Put("d0", key: Key("new"))).Add(Schema());
     }
 
