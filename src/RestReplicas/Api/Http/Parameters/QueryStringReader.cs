@@ -74,6 +74,9 @@ public sealed partial class QueryStringReader(HttpRequest request, QueryBody? bo
         return value is "" ? null : value;
     }
 
+    /// <summary>Whether a parameter has this value. That does not count as reading it.</summary>
+    public bool Has(string name, string value) => _given.Contains(new(name, value));
+
     /// <summary>Accepts another name for a parameter.</summary>
     public void Rename(string other, string name)
     {

@@ -54,6 +54,14 @@ public sealed record QueryRequest(
             query.Refuse(".omit", $"'{query.NameOf(".omit")}' takes paths in the documents, and cannot be combined with 'fields'.");
         }
 
+        if (!query.IsFromBody && query.Has("all", "true"))
+        {
+            query.Refuse(
+                "all",
+                "In a DELETE or PATCH of this URL, all=true is a confirmation and no filter, so a list does not take it. "
+                + "To filter by a field named 'all', write all[eq]=true. Otherwise leave it out.");
+        }
+
         if (Read(query, collection, options, at) is not { } list)
         {
             return null;
