@@ -36,6 +36,12 @@ public abstract record DocumentRefusal : WriteResult.Refused
     /// <summary>The write must begin again with other locks. No client gets this result.</summary>
     public sealed record NeedsLocks : DocumentRefusal;
 
+    /// <summary>Another attempt has advanced the bulk change, so the step must begin elsewhere. No client gets this result.</summary>
+    public sealed record Overtaken : DocumentRefusal;
+
+    /// <summary>The record that the cursor of a bulk change leads to is no longer stored.</summary>
+    public sealed record RecordGone : DocumentRefusal;
+
     /// <summary>The restore point is no longer stored.</summary>
     /// <param name="First">The first restore point that is still stored; null if there is none yet.</param>
     public sealed record HistoryGone(RestorePoint? First) : DocumentRefusal;

@@ -9,11 +9,23 @@ namespace RestReplicas.Documents;
 /// <param name="Acks">The disks that must have the write before there is a result.</param>
 public readonly record struct WriteAttempt(Caller Caller, IdempotencyKey? Key, Acks Acks, Deadline Deadline)
 {
+    private static readonly TimeSpan MinTimeToStoreProgress = TimeSpan.FromMilliseconds(500);
+
     /// <summary>Whether the write changes many documents.</summary>
     public CommandKind Kind { get; init; }
 
     /// <inheritdoc cref="Command.FirstStep"/>
     public Position? FirstStep { get; init; }
+
+    /// <summary>
+    /// Returns the attempt for an entry of a bulk change that changes no document. It has time of its own, because the search before it may
+    /// have used up the request's, and would otherwise be lost.
+    /// </summary>
+    internal WriteAttempt WithoutDocuments() => this with
+    {
+        Acks = Acks.Majority,
+        Deadline = Deadline.Remaining < MinTimeToStoreProgress ? Deadline.After(MinTimeToStoreProgress) : Deadline,
+    };
 
     /// <summary>Whether the write was computed from a state that has changed since, and there is time to compute it again.</summary>
     internal bool ShouldRepeat(WriteResult result) => result is WriteResult.Applied { Outcome: Outcome.Stale } && !Deadline.IsOver;

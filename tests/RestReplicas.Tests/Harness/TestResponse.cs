@@ -6,6 +6,7 @@ namespace RestReplicas.Tests.Harness;
 internal sealed class TestResponse
 {
     private static readonly string[] Advice = ["hint", "unfitDocuments", "skippedDocuments"];
+    private static readonly string[] OfProblems = ["type", "title", "status", "detail", "outcome", "leader"];
 
     private readonly Dictionary<string, string> _headers;
 
@@ -25,8 +26,9 @@ internal sealed class TestResponse
 
     public JsonElement Json => JsonDocument.Parse(Bytes, new() { MaxDepth = 1000 }).RootElement;
 
-    /// <summary>The response to a bulk change without its advice, which a retry may lack.</summary>
-    public string Counts => $"{{{string.Join(',', Json.EnumerateObject().Where(each => !Advice.Contains(each.Name)))}}}";
+    /// <summary>The response to a bulk change without its advice, which a retry may lack, and without the fields of a problem.</summary>
+    public string Counts =>
+        $"{{{string.Join(',', Json.EnumerateObject().Where(each => !Advice.Contains(each.Name) && !OfProblems.Contains(each.Name)))}}}";
 
     /// <summary>The ids that a restore names as skipped, separated by commas.</summary>
     public string SkippedIds =>
@@ -47,11 +49,18 @@ internal sealed class TestResponse
         Assert.Equal(status, Json.GetProperty("status").GetInt32());
         Assert.EndsWith(".", Field("title"), StringComparison.Ordinal);
         Assert.Matches("\\.\\)?$", Field("detail")); // sentences, which say what to do
-        Assert.True(outcome == "none" || status is 500 or 502 or 504, "only after these may something have happened");
+        Assert.True(outcome == "none" || status is 409 or 500 or 502 or 504, "only after these may something have happened");
         Assert.DoesNotContain("   at ", Text, StringComparison.Ordinal);
         Assert.Equal(status is 503 or 429, this["Retry-After"] is not null);
         return this;
     }
+
+    /// <summary>Fails the test unless a bulk change has come to its end, and has left out documents.</summary>
+    public TestResponse IsIncomplete() => IsProblem(409, "incomplete", "committed");
+
+    /// <summary>Fails the test unless a bulk change that was asked to finish has the status that fits its fields.</summary>
+    public TestResponse IsFinishedChange() =>
+        Field("unfit") is not (null or "0") || Field("incomplete") is not null ? IsIncomplete() : Is(200);
 
     /// <summary>Fails the test unless the problem's detail has all of these facts, in whatever words.</summary>
     public TestResponse AssertDetailContains(params string[] facts)

@@ -25,7 +25,7 @@ internal sealed partial class ResponseMatcher
     public bool Match(string shown, string real)
     {
         var expected = Normalize(shown, shown);
-        var actual = Normalize(RetiredFields.RemoveFrom(real), shown);
+        var actual = Normalize(real, shown);
         if (Variable().Replace(expected, KindOf) != Variable().Replace(actual, KindOf))
         {
             return false;

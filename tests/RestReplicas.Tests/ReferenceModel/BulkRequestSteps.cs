@@ -15,7 +15,9 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
         {
             var request = new BulkRequest(
                 step.Patch is null ? "DELETE" : "PATCH", $"/v1/{step.Collection}?{step.Filter}{limit}{cursor}", step.Patch, step.Value, step.HasKey ? $"many-{++_keys}" : null, "");
-            var answer = (await Ask(request)).Is(200);
+            var answer = await Ask(request);
+            var isIncomplete = step.Limit == 0 && answer.Field("unfit") is not (null or "0");
+            answer.Is(isIncomplete ? 409 : 200);
             var (changed, unfit) = (answer.Json.GetProperty(step.Patch is null ? "deleted" : "patched").GetInt32(), step.Patch is null ? 0 : answer.Json.GetProperty("unfit").GetInt32());
             var isOver = answer.Field("next") is null;
             Assert.True(step.Limit == 0 || changed <= step.Limit, answer.Text);
@@ -25,7 +27,7 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
             var leftOut = await feed.LearnChanges(meant);
             Assert.True(meant.Count - leftOut.Count == changed, $"{meant.Count} but for {leftOut.Count} of {found.Count}: {answer.Text}");
             found.RemoveRange(0, changed + unfit);
-            if (request.Key is not null && (isOver || changed == step.Limit))
+            if (request.Key is not null && isOver) // the repeat of an earlier part also counts the later ones
             {
                 Model.Repeatable = Model.Repeatable.Add((world.Nodes.Now, request with { Answer = Say(answer) }));
             }
@@ -36,9 +38,9 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
 
     public async Task Do(EmptyStep step)
     {
-        var request = new BulkRequest("DELETE", $"/v1/{step.Collection}?all=true{(step.KeepsIndexes ? "&keep=indexes" : "")}", null, 0, step.HasKey ? $"many-{++_keys}" : null, "");
+        var request = new BulkRequest("DELETE", $"/v1/{step.Collection}?all=true{(step.NamesIndexes ? "&keep=indexes" : "")}", null, 0, step.HasKey ? $"many-{++_keys}" : null, "");
         var answer = (await Ask(request)).Is(200);
-        Assert.Equal($$"""{"deleted":{{Model.Empty(answer["Replica-Position"]!, step.Collection, step.KeepsIndexes)}},"next":null}""", answer.Text);
+        Assert.Equal($$"""{"deleted":{{Model.Empty(answer["Replica-Position"]!, step.Collection)}},"next":null}""", answer.Text);
         if (request.Key is not null)
         {
             Model.Repeatable = Model.Repeatable.Add((world.Nodes.Now, request with { Answer = Say(answer) }));
@@ -51,7 +53,7 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
         var known = Model.Repeatable.Where(one => one.At + ModelStore.KeyLife > world.Nodes.Now).ToList();
         if (known.Count > 0 && known[^(1 + (step.Back % known.Count))].Request is var request)
         {
-            var answer = (await Ask(request)).Is(200);
+            var answer = await Ask(request);
             Assert.Equal((request.Answer, "true"), (Say(answer), answer["Idempotency-Replayed"]));
             if (!request.Url.Contains("cursor=", StringComparison.Ordinal) && !request.Url.Contains("all=true", StringComparison.Ordinal))
             {
@@ -66,7 +68,7 @@ internal sealed class BulkRequestSteps(World world, ChangeFeedSteps feed)
     private bool CanPatch(IntendedChange change) => Model.ResultOf(change) is { } result && Model.Fits(change.At.Collection, result);
 
     /// <summary>The parts of an answer that a repetition has, too.</summary>
-    private static string Say(TestResponse answer) => $"{answer.Counts} after {answer["Replica-At"]}";
+    private static string Say(TestResponse answer) => $"{answer.Status} {answer.Counts} after {answer["Replica-At"]}";
 
     private async Task<TestResponse> Ask(BulkRequest request)
     {

@@ -237,12 +237,10 @@ internal sealed partial record ModelStore(WorldNodes Nodes)
     }
 
     /// <returns>How many documents there were.</returns>
-    public int Empty(string position, string collection, bool keepsIndexes)
+    public int Empty(string position, string collection)
     {
         var count = In(collection).Count();
         _emptied = _emptied.Add((IndexOf(position), collection));
-        var plain = Indexes.Where(index => index.Collection == collection && !UniqueIndexes.ContainsKey(index));
-        Indexes = keepsIndexes ? Indexes : Indexes.Except(plain);
         if (count > 0)
         {
             AddFeedEvent(position, [], collection, Nodes.Author);

@@ -63,7 +63,8 @@ internal sealed class Restoring(World world, ChangeFeedSteps feed)
         var pages = new List<TestResponse>();
         for (var cursor = ""; cursor is not null;)
         {
-            pages.Add((await world.Nodes.Ask("POST", url + cursor)).Is(200));
+            var page = await world.Nodes.Ask("POST", url + cursor);
+            pages.Add(cursor == "" ? page.IsFinishedChange() : page.Is(200));
             cursor = pages[^1].Field("next") is { } next ? $"&cursor={next}" : null;
         }
 

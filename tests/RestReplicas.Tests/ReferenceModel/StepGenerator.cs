@@ -56,7 +56,7 @@ internal static class StepGenerator
         Batch("b", ("d0", 1), ("d1", 2), ("d2", 3)),
         Batch("b", ("d0", 7), ("z", 5)),
         new BulkChangeStep("b", "g[exists]=true", Kind.Merge, Value: 4, Limit: 0, HasKey: true),
-        new EmptyStep("b", KeepsIndexes: false, HasKey: false),
+        new EmptyStep("b", NamesIndexes: false, HasKey: false),
         Batch("b", ("z", 2)),
         new SchemaStep("b", Schema: 1, IsBesideWrites: false),
         new HistoryStep(Back: 0, new AggregationStep("b", World.Invalid, "g"), Sort: "", Restores: true),
@@ -69,7 +69,7 @@ internal static class StepGenerator
     private static IEnumerable<Step> ArrayAndFilterConflicts(Random random) =>
         UniqueConstraint.All.Index().Where(rule => rule.Item.HasElementPathsOrFilter).SelectMany(rule => (Step[])
         [
-            new EmptyStep("b", KeepsIndexes: false, HasKey: false),
+            new EmptyStep("b", NamesIndexes: false, HasKey: false),
             new UniqueStep("b", rule.Index, IsBesideWrites: true),
             .. UndoAfterWrites(random, "b"),
             new BulkChangeStep("b", JsonSelections[0], Kind.Merge, Value: 1, Limit: 0, HasKey: true),
@@ -80,7 +80,7 @@ internal static class StepGenerator
     /// <summary>Batches exchange the values of a unique index among many documents, and are undone.</summary>
     private static Step[] Exchanges(Random random) =>
     [
-        new EmptyStep("many", KeepsIndexes: true, HasKey: false),
+        new EmptyStep("many", NamesIndexes: true, HasKey: false),
         new UniqueStep("many", UniqueConstraint.OfMany, IsBesideWrites: false),
         LargeBurst,
         .. UndoneExchange(random, count: 2),
@@ -107,7 +107,7 @@ internal static class StepGenerator
             random,
             [
                 new BulkChangeStep("a", "n[exists]=true", Patch: null, Value: 0, Limit: 0, HasKey: false),
-                new EmptyStep("a", KeepsIndexes: true, HasKey: false),
+                new EmptyStep("a", NamesIndexes: true, HasKey: false),
             ]);
         var laterWrite = Put(new("a", One(random, Ids)), random.Next(Values), Any<ExpiryChoice>(random));
         return [Batch("a", [.. Ids.Select((id, i) => (id, i + 1))]), deletion, .. holds, new TimeStep(7), laterWrite, Undo("a")];
@@ -130,7 +130,7 @@ internal static class StepGenerator
     /// <summary>Upserts by a unique value meet holders that have expired, were emptied, and are brought back by an undo.</summary>
     private static IEnumerable<Step> Upserts(Random random)
     {
-        var empty = new EmptyStep("a", KeepsIndexes: true, HasKey: false);
+        var empty = new EmptyStep("a", NamesIndexes: true, HasKey: false);
         Step[] between = [new UniqueStep("a", UniqueConstraint.OfMany, IsBesideWrites: false), new TimeStep(7), empty, Undo("a")];
         return between.SelectMany(step => Enumerable.Range(0, 8).Select(_ => DrawUpdate(random) with { Collection = "a" }).Prepend(step))
             .Prepend(empty);
@@ -157,7 +157,7 @@ internal static class StepGenerator
     {
         (EmptyStep { Collection: "many" } empty, 0) => [LargeBurst, empty, new RestartStep(Gently: false), LargeBurst],
         (EmptyStep { Collection: "many" } empty, _) => [LargeBurst, empty, LargeBurst, empty with { HasKey = false }, LargeBurst],
-        (MoveStep { Collection: "many" } move, _) => [LargeBurst, move, new EmptyStep("many", KeepsIndexes: true, HasKey: false), move],
+        (MoveStep { Collection: "many" } move, _) => [LargeBurst, move, new EmptyStep("many", NamesIndexes: true, HasKey: false), move],
         (WriteStep { IsBatch: false, Parts: [var first] } write, 0) =>
             [write, After(random, write, first.At, KeyUse.Fresh), After(random, write, first.At, KeyUse.None), After(random, write, first.At, KeyUse.Repeated)],
         (PageStep page, 0) when page.Sort.TrimStart('-') is [var member, ..] =>
@@ -166,9 +166,9 @@ internal static class StepGenerator
             [LargeBurst, unique, .. UndoAfterWrites(random, "many")],
         (UniqueStep { Collection: "many", Rule: UniqueConstraint.OfMany } unique, 1) => [LargeBurst, unique, .. UndoneExchange(random)],
         (UniqueStep unique, > 0) =>
-            [new EmptyStep(unique.Collection, KeepsIndexes: true, HasKey: false), unique, .. UndoAfterWrites(random, unique.Collection)],
+            [new EmptyStep(unique.Collection, NamesIndexes: true, HasKey: false), unique, .. UndoAfterWrites(random, unique.Collection)],
         (SchemaStep schema, 0) => [schema, .. UndoAfterWrites(random, schema.Collection)],
-        (TimeStep time, 0) => [time, new EmptyStep(One(random, Collections), KeepsIndexes: true, HasKey: false)],
+        (TimeStep time, 0) => [time, new EmptyStep(One(random, Collections), NamesIndexes: true, HasKey: false)],
         (TimeStep, 1) => [step, .. ReusedIds(random)],
         _ => [step],
     };
@@ -177,7 +177,7 @@ internal static class StepGenerator
     private static Step[] UndoAfterWrites(Random random, string collection)
     {
         var patch = new BulkChangeStep(collection, "g[exists]=true", One(random, Again[1..]), random.Next(Values), Limit: 0, HasKey: true);
-        var mistake = One<Step>(random, [patch, patch with { Patch = null }, new EmptyStep(collection, KeepsIndexes: true, HasKey: false)]);
+        var mistake = One<Step>(random, [patch, patch with { Patch = null }, new EmptyStep(collection, NamesIndexes: true, HasKey: false)]);
         return [.. Puts(4), patch with { Value = random.Next(Values) }, mistake, .. Puts(2), Undo(collection)];
 
         IEnumerable<Step> Puts(int count) => Enumerable.Range(0, count).Select(_ =>

@@ -61,7 +61,7 @@ internal sealed record UpsertStep(string Collection, string? Id, int? U, bool Is
     : UpdateStep(Collection, Value, HasKey, Expires);
 
 /// <summary>Deletes a whole collection.</summary>
-internal sealed record EmptyStep(string Collection, bool KeepsIndexes, bool HasKey) : Step;
+internal sealed record EmptyStep(string Collection, bool NamesIndexes, bool HasKey) : Step;
 
 /// <summary>Reads a collection as it was before an earlier change of many documents.</summary>
 /// <param name="Restores">And brings back what is gone.</param>

@@ -28,10 +28,7 @@ public sealed record BulkChangeBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Restored { get; init; }
 
-    /// <summary>
-    /// The number of documents that a restore has left as they are. A deletion has this field only if it is the retry of an interrupted
-    /// attempt, and documents were written meanwhile.
-    /// </summary>
+    /// <summary>The number of documents that a restore has left as they are.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Skipped { get; init; }
 
@@ -39,22 +36,24 @@ public sealed record BulkChangeBody
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<UnfitDocument>? SkippedDocuments { get; init; }
 
-    /// <summary>Only for programs that follow the manual of 1.0.2555.</summary>
-    [Obsolete("Use Skipped.")]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public int? Changed => Restored is null ? null : Skipped;
-
     /// <summary>The number of documents that were not restored because they would break a unique index.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Conflicts { get; init; }
 
-    /// <summary>The first 100 of the conflicting documents.</summary>
+    /// <summary>The first 100 of the conflicting documents. A repeated request may name fewer.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Conflict>? Conflicting { get; init; }
 
     /// <summary>The number of restored documents that do not fit the present schema.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Invalid { get; init; }
+
+    /// <summary>
+    /// True if a restore has left out a document that it should have restored. A restore of deleted documents is not incomplete because
+    /// others still exist.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Incomplete { get; init; }
 
     /// <summary>True if a restore's time lies between two restore points. It may then miss documents that existed only there.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

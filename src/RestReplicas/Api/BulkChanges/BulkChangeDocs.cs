@@ -14,11 +14,17 @@ public static class BulkChangeDocs
     /// <summary>The filter in examples of changes. Tools send an example as it is, so it selects no document.</summary>
     internal const string WhereOfChange = """ "where":{".updatedAt":{"$lt":"2000-01-01T00:00:00Z"}}""";
 
-    private static readonly Problem Unfinished = BulkChangeRequest.Unfinished(
-        BulkChangeRequest.OutOfTime, new BulkChangeBody { Deleted = 61_200, Next = "3vqtfXWNI34CAAJvMg" });
+    private static readonly BulkChangeBody Part = new() { Deleted = 61_200, Next = "3vqtfXWNI34CAAJvMg" };
 
     /// <summary>The problems of all changes that work in steps.</summary>
-    internal static readonly Problem[] StepProblems = [.. SharedDocs.WriteProblems, Unfinished];
+    internal static readonly Problem[] StepProblems =
+    [
+        .. SharedDocs.WriteProblems,
+        BulkChangeProblems.Unfinished(BulkChangeProblems.OutOfTime, Part, continuesByKey: true),
+        UnkeyedChanges.WithoutKey(BulkChangeProblems.Unfinished(BulkChangeProblems.OutOfTime, Part, continuesByKey: false)),
+        UnkeyedChanges.WithoutKey(BulkChangeProblems.UnknownStep(name: null, hasKey: false)),
+        Problems.CursorExpired(),
+    ];
 
     private static readonly ParameterDocs[] Serving =
         [SharedDocs.Collection, SharedDocs.CommittedAcks, .. SharedDocs.WriteParameters[1..^1]];
@@ -38,7 +44,7 @@ public static class BulkChangeDocs
         "Delete matching documents, or all",
         "Filters select the documents, as in a list: `author=Snorri`, `pages[lt]=100`. The documents are deleted in steps, "
         + "and each step is atomic. A filter that seems mistaken is refused, unless `all=true` confirms it. "
-        + "Without filters, `all=true` empties the collection in one step, and also deletes its indexes, unless `keep=indexes` is given.")
+        + "Without filters, `all=true` empties the collection in one step. Indexes are kept.")
     {
         Scope = "write (and read, if the request has filters)",
         Parameters =
@@ -46,7 +52,7 @@ public static class BulkChangeDocs
             .. Parameters,
             // Postman would send the only allowed value by default.
             new("all", "query", "Confirms the filters. Without any, it deletes all documents in one step.", "true"),
-            new("keep", "query", "With all=true: keeps the indexes.", "indexes", "indexes"),
+            new("keep", "query", "Has no effect: indexes are always kept.", "indexes", "indexes"),
             SharedDocs.Actor,
             QueryDocs.FiltersOfChange, // new ones come last, because generated clients pass parameters by position
             SharedDocs.PreferPartial,
@@ -61,10 +67,10 @@ public static class BulkChangeDocs
         ],
         Headers =
         [
-            SharedDocs.AtHeader with { On = [200, 504] },
-            SharedDocs.UntilHeader with { On = [200, 504] },
-            SharedDocs.RequestHeader with { On = [200, 504] },
-            QueryDocs.Cost with { On = [200, 504] },
+            SharedDocs.AtHeader with { On = [200, 409, 504] },
+            SharedDocs.UntilHeader with { On = [200, 409, 504] },
+            SharedDocs.RequestHeader with { On = [200, 409, 504] },
+            QueryDocs.Cost with { On = [200, 409, 504] },
         ],
         Problems = StepProblems,
     };
@@ -73,7 +79,7 @@ public static class BulkChangeDocs
         "patchDocuments",
         "Patch matching documents",
         "Filters select the documents, as in a list. They are patched in steps, and each step is atomic. "
-        + "Documents that the patch does not fit stay unchanged. A filter that seems mistaken is refused, "
+        + "Documents that the patch does not fit stay unchanged, and the status is then 409. A filter that seems mistaken is refused, "
         + "unless `all=true` confirms it.")
     {
         Scope = SharedDocs.ReadAndWrite,
@@ -82,13 +88,14 @@ public static class BulkChangeDocs
         Bodies = DocumentDocs.Patch.Bodies,
         Responses =
         [
-            new(200, "The numbers of patched and of unfit documents. 'next' is null, unless you have asked for parts.",
+            new(200, "The number patched. 'unfit' is 0 and 'next' is null, unless you have asked for parts.",
                 """{"patched":118,"unfit":0,"next":null}""", typeof(BulkChangeBody)),
         ],
         Headers = [.. Delete.Headers, .. DocumentDocs.Patch.Headers],
         Problems =
         [
             .. StepProblems,
+            BulkChangeProblems.Incomplete(leftOut: 2, new BulkChangeBody { Patched = 116, Unfit = 2 }),
             Problems.InvalidPatch(new("'op' is one of: add, remove, replace, move, copy, test, increment, fill.", 8, "/0/op")),
             .. SharedDocs.BodyProblems[1..],
         ],
@@ -110,7 +117,8 @@ public static class BulkChangeDocs
     {
         Id = "patchDocumentsWhere",
         Summary = "Patch the documents that match a query in JSON",
-        Description = "The documents are patched in steps, and each step is atomic. Documents that the patch does not fit stay unchanged. "
+        Description = "The documents are patched in steps, and each step is atomic. Documents that the patch does not fit stay unchanged, "
+            + "and the status is then 409. "
             + "Without a filter, or with one that holds only because no stored value is of its kind, the body needs `\"all\": true`.",
         Parameters = DeleteWhere.Parameters,
         Bodies = [SharedDocs.Query(typeof(PatchQuery), $$"""{"patch":{"archived":true},{{WhereOfChange}}}""")],

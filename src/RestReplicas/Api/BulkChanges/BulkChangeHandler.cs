@@ -15,7 +15,7 @@ using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.BulkChanges;
 
-/// <summary>Deletes or patches all documents that match filters, in the URL or in the body, and deletes a whole collection.</summary>
+/// <summary>Deletes or patches all documents that match filters, in the URL or in the body, and empties a collection.</summary>
 public sealed class BulkChangeHandler(
     WriteCoordinator coordinator,
     BulkChangeWriter bulkChanges,
@@ -85,7 +85,7 @@ public sealed class BulkChangeHandler(
 
         if (MeansAll(query) && list.Filters.Any(given => given is { Name: "keep", Value: "indexes" }))
         {
-            return Problems.InvalidRequest("keep", "keep=indexes is for a DELETE without filters. With filters, all indexes stay anyway.");
+            return Problems.InvalidRequest("keep", "Leave out keep=indexes: a deletion keeps all indexes.");
         }
 
         if (list.HasFilter)
@@ -102,26 +102,27 @@ public sealed class BulkChangeHandler(
 
         var advice = operation is BulkDelete
             ? "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON to _delete: a DELETE takes no body. "
-                + "all=true, without 'limit' and 'cursor', deletes the whole collection."
+                + "all=true, without 'limit' and 'cursor', deletes all documents."
             : "Select documents with filters in the URL (author=Snorri), or POST a filter in JSON, or \"all\": true, to _patch.";
         return Problems.InvalidRequest("query", advice);
     }
 
     private async Task<IResult> Empty(string collection, QueryStringReader query, HttpContext context)
     {
-        var empty = new Change.DeleteAll(collection, KeepsIndexes: query.OneOf("keep", "indexes") is not null);
+        var namesIndexes = query.OneOf("keep", "indexes") is not null; // they stay anyway, but stored fingerprints have the parameter
         var conditions = WriteConditions.Read(query, options);
         if ((query.Finish() ?? CheckConditions(context, conditions.Acks)) is { } problem)
         {
             return problem;
         }
 
-        var path = $"/v1/{collection}?all&{empty.KeepsIndexes}";
+        var path = $"/v1/{collection}?all&{namesIndexes}";
         if (IdempotencyKeyHeader.Read(context.Request, path, body: default, out var key) is { } keyProblem)
         {
             return keyProblem;
         }
 
+        var empty = new Change.DeleteAll(collection, KeepsIndexes: true);
         return await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
     }
 
@@ -175,15 +176,15 @@ public sealed class BulkChangeHandler(
             JudgeFilters = guard.Judge,
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
-        var response = await coordinator.Execute(context, write);
+        var response = await write.Execute(coordinator, context);
         if (response is not WriteResponse done)
         {
             return response;
         }
 
         costs.Report(context, list.Query, write.Progress.Search.Time, write.Progress.Search.Cost);
-        var hasNoMatch = done.Problem is null && list.Query.After is null && write.Progress is { Changed: 0, Tally.IsEmpty: true };
-        return hasNoMatch && await hints.OfNoMatch(done, list, write.Progress.Search.Cost, context) is { } hint
+        var needsHint = done.Problem is null && write.HasNoMatch;
+        return needsHint && await hints.OfNoMatch(done, list, write.Progress.Search.Cost, context) is { } hint
             ? done with { Body = WriteResponse.Json(write.ToBody() with { Hint = hint }) }
             : done;
     }

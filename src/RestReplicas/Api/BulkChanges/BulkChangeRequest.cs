@@ -17,13 +17,7 @@ public sealed record BulkChangeRequest(
     BulkChangeWriter Writer, BulkChangeProgress Progress, ReadOnlyMemory<byte> QueryKey, WriteConditions Conditions)
     : WriteRequest(Conditions)
 {
-    internal const string OutOfTime = "The time was too short: allow more milliseconds with timeout in the URL, such as timeout=60000.";
-
     private const int MaxUnfitDocuments = 10;
-
-    private const string ContinuedByCursor =
-        "An earlier attempt has ended with these counts, and only its cursor continues it, so nothing more was changed. "
-        + "To continue, send 'next' as cursor, with the same Idempotency-Key.";
 
     private const string NothingUndone =
         "Nothing was left to undo. The request may be undone already, may have changed another collection, or may only have created "
@@ -32,60 +26,90 @@ public sealed record BulkChangeRequest(
 
     public override bool HasPatches => Progress.BulkChange.Operation.WritesDocuments;
 
-    public override bool MayHaveWritten => Progress.Changed > 0;
+    public override bool MayHaveWritten => Progress.Counts.Changed > 0;
 
-    private bool HasUndoneNothing =>
-        Progress is { Changed: 0, Next: null, Tally.IsEmpty: true, BulkChange.Query: { EndedBy: not null, After: null } };
+    /// <summary>Whether the change has met no document that it would change, or has left out.</summary>
+    public bool HasNoMatch => Progress.BulkChange.Query.After is null && Progress.Counts == default;
+
+    private bool ContinuesByKey => Conditions.Key is { Hash.IsRelays: false } && Progress.Record is not null;
+
+    private int LeftOut => Progress.BulkChange.Operation.CountLeftOut(Progress.Counts);
+
+    /// <summary>Executes the request on the leader, and returns its response.</summary>
+    public async Task<IResult> Execute(WriteCoordinator coordinator, HttpContext context)
+    {
+        var response = await coordinator.Execute(context, this);
+        if (response is Problem { Status: StatusCodes.Status504GatewayTimeout, Outcome: Problems.Outcomes.Unknown } unknown)
+        {
+            response = ExplainUnknownStep(unknown);
+        }
+
+        return UnkeyedChanges.DiscourageRepeat(response, context.Request);
+    }
 
     public override ValueTask<WriteResult> Propose(DocumentWriter writer, WriteAttempt attempt, MemoryReserver reserve) =>
         Writer.Write(attempt, Progress, reserve);
 
     public override WriteResponse Answer(WriteResponse result)
     {
-        var response = Respond(result.At) with { Replayed = result.Replayed };
-        return Progress is { BulkChange.MustFinish: true, Next: not null } ? response.FailWith(Unfinished(ExplainEnd())) : response;
+        var response = Respond(result.At);
+        return Progress switch
+        {
+            { HasUnknownAttempt: true } => response.FailWith(BulkChangeProblems.UnknownAttempt(Progress.Name)),
+            { BulkChange.MustFinish: false } => response,
+            { IsFinished: false } => response.FailWith(Unfinished(ExplainEnd())),
+            _ when LeftOut > 0 => response.FailWith(BulkChangeProblems.Incomplete(LeftOut, ToBody()) with { Replayed = Progress.IsReplay }),
+            _ => response,
+        };
     }
 
-    /// <summary>A step of unknown outcome has no cursor, because its documents would be skipped or changed twice.</summary>
-    public override IResult TimeOut(Problem problem) => problem switch
-    {
-        { Outcome: Problems.Outcomes.Unknown } when Progress.Name is { } name =>
-            problem with { Header = (ReplicaHeaders.Request, name.ToString()) },
-        { Outcome: Problems.Outcomes.Committed, Position: { } at } when Progress.Next is not null =>
-            Respond(at).FailWith(Unfinished("The timeout expired before all voters had the last step, as acks=all requires.")),
-        _ => problem,
-    };
-
-    /// <param name="why">A sentence.</param>
-    internal static Problem Unfinished(string why, BulkChangeBody body) => Problems.Unfinished(
-        $"The request has changed {body.Deleted ?? body.Patched ?? body.Restored} documents so far, which stay changed. {why} "
-        + Problems.HowToContinue,
-        WriteResponse.Json(body));
+    public override IResult TimeOut(Problem problem) =>
+        problem is { Outcome: Problems.Outcomes.Committed, Position: { } at } && !Progress.IsFinished
+            ? Respond(at).FailWith(Unfinished("The timeout expired before all voters had the last step, as acks=all requires."))
+            : problem;
 
     public BulkChangeBody ToBody()
     {
-        var firstStep = Progress.Name?.First;
-        var next = Progress.Next is { } position ? Cursor.After(position with { FirstStep = firstStep }, QueryKey.Span) : null;
+        var next = Progress.ToCursor() is { } position ? Cursor.After(position, QueryKey.Span) : null;
         var tally = Progress.Tally;
-        var unfit = tally.Skipped + tally.Invalid + tally.Conflicts;
+        var counts = tally.Counts;
+        var hasUndoneNothing = HasNoMatch && Progress is { IsFinished: true, BulkChange.Query.EndedBy: not null };
         return Progress.BulkChange.Operation switch
         {
-            BulkDelete => new BulkChangeBody { Deleted = Progress.Changed, Skipped = unfit > 0 ? unfit : null, Next = next },
-            BulkPatch => new BulkChangeBody { Patched = Progress.Changed, Unfit = unfit, UnfitDocuments = ListUnfit(tally), Next = next },
+            BulkDelete => new BulkChangeBody { Deleted = counts.Changed, Next = next },
+            BulkPatch => new BulkChangeBody { Patched = counts.Changed, Unfit = LeftOut, UnfitDocuments = ListUnfit(tally), Next = next },
             BulkRestore restore => new BulkChangeBody
             {
-                Restored = Progress.Changed,
-                Skipped = tally.Skipped,
+                Restored = counts.Changed,
+                Skipped = counts.Skipped + counts.Kept,
                 SkippedDocuments = tally.Unfit is [] ? null : tally.Unfit,
-                Conflicts = tally.Conflicts,
+                Conflicts = counts.Conflicts,
                 Conflicting = tally.Conflicting,
-                Invalid = tally.Invalid,
+                Invalid = counts.Invalid,
+                Incomplete = LeftOut > 0 ? true : null,
                 MayBeIncomplete = restore.MayBeIncomplete ? true : null,
                 Next = next,
-                Hint = HasUndoneNothing ? NothingUndone : null,
+                Hint = hasUndoneNothing ? NothingUndone : null,
             },
             var other => throw new InvalidOperationException($"no answer for {other.GetType().Name}"),
         };
+    }
+
+    /// <summary>
+    /// A cursor that leads to the record holds whatever becomes of the step. Any other would skip the step's documents, or change them
+    /// twice.
+    /// </summary>
+    private IResult ExplainUnknownStep(Problem unknown)
+    {
+        if (Progress is { Record: { } record, IsFinished: false })
+        {
+            var why = "It is not known whether a further step has happened. The request that continues this one counts it.";
+            return Respond(record.Advanced).FailWith(Unfinished(why) with { Position = unknown.Position });
+        }
+
+        var name = Progress.Name ?? (unknown.Position is { } step ? RequestName.OfSteps(step) : null);
+        var problem = BulkChangeProblems.UnknownStep(name, hasKey: Conditions.Key is { Hash.IsRelays: false });
+        return problem with { Position = unknown.Position, Header = name is null ? null : (ReplicaHeaders.Request, name.ToString()) };
     }
 
     private WriteResponse Respond(Position at) => new(at, StatusCodes.Status200OK)
@@ -93,15 +117,14 @@ public sealed record BulkChangeRequest(
         Body = WriteResponse.Json(ToBody()),
         Entries = Progress is { Began: { } first, Ended: { } last } ? new EntryRange(first, last) : null,
         Request = Progress.Name,
+        Replayed = Progress.IsReplay,
     };
 
-    private Problem Unfinished(string why) => Progress.NeedsCursor
-        ? Problems.Unfinished(ContinuedByCursor, WriteResponse.Json(ToBody()))
-        : Unfinished(why, ToBody());
+    private Problem Unfinished(string why) => BulkChangeProblems.Unfinished(why, ToBody(), ContinuesByKey);
 
     private string ExplainEnd() => Progress switch
     {
-        { Obstacle: null or WriteResult.TooSlow } => OutOfTime,
+        { Obstacle: null or WriteResult.TooSlow } => BulkChangeProblems.OutOfTime,
         { Obstacle: DocumentRefusal.TooMuchWork } => "Its patches have taken the work that one request may take (Documents:MaxPatchWork).",
         { Obstacle: WriteResult.NotLeader or WriteResult.Lost } => "The leader has changed.",
         { FailedFinalChange: Change.PutIndex index } => $"The deleted index '{index.Name}' could not be defined again: {QuoteObstacle()}",

@@ -21,6 +21,7 @@ internal static class RefusalProblems
         DocumentRefusal.SearchStopped(var stop) => Problems.SearchStopped(stop),
         DocumentRefusal.CannotCreate(var error) => Problems.CannotCreate(error),
         DocumentRefusal.NotReady(var why) => Problems.Refused(why),
+        DocumentRefusal.RecordGone => Problems.CursorExpired(),
         DocumentRefusal.HistoryGone(var first) => Problems.RestorePointGone(first),
         _ => throw new InvalidOperationException($"no answer for {refusal.GetType().Name}"),
     };

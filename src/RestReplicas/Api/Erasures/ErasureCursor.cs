@@ -1,32 +1,27 @@
 using RestReplicas.Api.Queries.Requests;
+using RestReplicas.Documents.Erasures;
 
 namespace RestReplicas.Api.Erasures;
 
-/// <summary>The place at which an erasure continues. It carries the nodes that were missed, so that the last response names all.</summary>
-internal sealed record ErasureCursor(VersionPosition Position, bool HasMatched, IReadOnlyCollection<string> Unsearched)
+/// <summary>The place at which an erasure continues.</summary>
+/// <param name="Record">The erasure's record, which may have come further; null if it has none.</param>
+internal sealed record ErasureCursor(ErasurePlace Place, RecordMark? Record)
 {
-    public static readonly ErasureCursor Start = new(VersionPosition.Start, HasMatched: false, Unsearched: []);
+    public static readonly ErasureCursor Start = new(ErasurePlace.Start, Record: null);
 
     /// <summary>Returns null if the text is not a cursor of this query.</summary>
-    public static ErasureCursor? Read(string text, ReadOnlySpan<byte> queryKey) => Cursor.Open(text, queryKey, packed =>
-    {
-        var id = packed.Flag() ? packed.Text() : null;
-        var position = new VersionPosition(id, packed.Natural());
-        return new ErasureCursor(position, packed.Flag(), packed.Text().Split(' ', StringSplitOptions.RemoveEmptyEntries));
-    });
+    public static ErasureCursor? Read(string text, ReadOnlySpan<byte> queryKey) => Cursor.Open(
+        text, queryKey, packed => new ErasureCursor(ErasurePlace.Read(packed), packed.AtEnd ? null : BulkCodec.ReadMark(packed)));
 
     public string Write(ReadOnlySpan<byte> queryKey)
     {
         var packed = new ByteWriter();
-        packed.Flag(Position.Id is not null);
-        if (Position.Id is { } id)
+        Place.Write(packed);
+        if (Record is not null)
         {
-            packed.Text(id);
+            BulkCodec.Write(packed, Record);
         }
 
-        packed.Long(Position.Index);
-        packed.Flag(HasMatched);
-        packed.Text(string.Join(' ', Unsearched));
         return Cursor.Seal(packed, queryKey);
     }
 }

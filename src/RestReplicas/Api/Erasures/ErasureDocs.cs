@@ -37,12 +37,16 @@ public static class ErasureDocs
         Problems =
         [
             .. SharedDocs.UnconditionalProblems.Where(problem => problem.Status != StatusCodes.Status422UnprocessableEntity),
-            ErasureRequest.Unfinished(
-                $"{BulkChangeRequest.OutOfTime} {Problems.HowToContinue}", new ErasureBody(40, 0, Unsearched: [], "3vqtfXWNI34CAAJvMg")),
+            Unfinished(byKey: true),
+            UnkeyedChanges.WithoutKey(Unfinished(byKey: false)),
             QueryDocs.Stopped,
             .. SharedDocs.QueryProblems,
         ],
     };
+
+    private static Problem Unfinished(bool byKey) => ErasureRequest.Unfinished(
+        $"{BulkChangeProblems.OutOfTime} {BulkChangeProblems.HowToContinue(byKey)}",
+        new ErasureBody(40, 0, Unsearched: [], "3vqtfXWNI34CAAJvMg"));
 }
 
 /// <summary>The documents whose history is erased. One version must match all filters.</summary>

@@ -41,10 +41,8 @@ public sealed class ErasureHandler(
     }
 
     /// <summary>The filter is a part of the key, of which the log gets only a hash. A fingerprint would let people guess it.</summary>
-    private static IdempotencyKey? ResumeKeyOf(HttpRequest request, ErasureParameters parameters) =>
-        IdempotencyKeyHeader.Identify(request) is { Hash.IsRelays: false } key
-            ? key.Derive(Convert.ToHexString(SHA256.HashData(parameters.QueryKey)))
-            : null;
+    private static KeyHash? KeyOf(HttpRequest request, ErasureParameters parameters) =>
+        IdempotencyKeyHeader.Identify(request)?.Derive(Convert.ToHexString(SHA256.HashData(parameters.QueryKey))).Hash;
 
     /// <summary>An operator who restores an older backup has to erase these ids again.</summary>
     private static void Record(HttpContext context, string collection, IReadOnlyList<string> ids, bool isCertain)
@@ -76,20 +74,20 @@ public sealed class ErasureHandler(
                 "cursor", "The cursor must be 'next' of the last response, with the same filter and 'preview'. Start again without it.");
         }
 
-        var mustFinish = parameters.Cursor is null && !PreferHeader.AcceptsPart(context.Request);
-        var erasure = new Erasure
+        var erasure = new Erasure(cursor.Place, cursor.Record)
         {
             Search = parameters.ToSearch(reader),
             Text = query.Body!.Text,
             IsPreview = parameters.IsPreview,
-            ResumeKey = mustFinish && !parameters.IsPreview ? ResumeKeyOf(context.Request, parameters) : null,
-            Record = (ids, result) => Record(context, collection, ids, isCertain: result is WriteResult.Applied),
-            Position = cursor.Position,
-            HasMatched = cursor.HasMatched,
-            Unsearched = new SortedSet<string>(cursor.Unsearched, StringComparer.Ordinal),
+            Key = parameters.Cursor is null ? KeyOf(context.Request, parameters) : null,
+            LogStep = (ids, result) => Record(context, collection, ids, isCertain: result is WriteResult.Applied),
         };
-        var request = new ErasureRequest(writer, erasure, parameters, conditions) { MustFinish = mustFinish };
-        var response = await Execute(request, context);
+        var request = new ErasureRequest(writer, erasure, parameters, conditions)
+        {
+            MustFinish = parameters.Cursor is null && !PreferHeader.AcceptsPart(context.Request),
+            HasKeyOfCaller = UnkeyedChanges.HasKeyOfCaller(context.Request),
+        };
+        var response = UnkeyedChanges.DiscourageRepeat(await Execute(request, context), context.Request);
         if (response is not WriteResponse { Problem: null } done || erasure is not { IsComplete: true, HasMatched: false })
         {
             return response;

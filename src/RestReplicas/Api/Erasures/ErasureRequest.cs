@@ -15,6 +15,10 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
     /// <summary>Whether the client has not asked for parts, so that the request fails unless all nodes were searched to the end.</summary>
     public bool MustFinish { get; init; }
 
+    public bool HasKeyOfCaller { get; init; }
+
+    private string HowToContinue => BulkChangeProblems.HowToContinue(byKey: HasKeyOfCaller && Erasure.Mark is not null);
+
     /// <summary>An erasure holds stored versions in memory, as a patch does.</summary>
     public override bool HasPatches => true;
 
@@ -28,7 +32,7 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
     }
 
     /// <summary>A step is safe to repeat, so the cursor holds whatever has become of it.</summary>
-    public override IResult TimeOut(Problem problem) => Unfinished($"The timeout expired during a step. {Problems.HowToContinue}");
+    public override IResult TimeOut(Problem problem) => Unfinished($"The timeout expired during a step. {HowToContinue}");
 
     /// <param name="why">A sentence, with the way to continue.</param>
     internal static Problem Unfinished(string why, ErasureBody body) => Problems.Unfinished(
@@ -39,7 +43,7 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
     public ErasureBody ToBody(string? ofFilter)
     {
         var hint = string.Join(' ', Advise().Append(ofFilter).OfType<string>());
-        var cursor = new ErasureCursor(Erasure.Position, Erasure.HasMatched, Erasure.Unsearched);
+        var cursor = new ErasureCursor(Erasure.Place, Erasure.Mark);
         return new ErasureBody(
             Erasure.Erased,
             Erasure.Current,
@@ -62,8 +66,8 @@ internal sealed record ErasureRequest(ErasureWriter Writer, Erasure Erasure, Era
     {
         { IsPreview: true, IsComplete: false, IsFull: false } =>
             Problems.NeedsIndex($"{StopHints.Of("The preview was not finished", QueryStop.Time)} {StopHints.InParts}", QueryStop.Time),
-        { IsPreview: false, IsComplete: false, IsFull: true } => Unfinished($"One request erases no more. {Problems.HowToContinue}"),
-        { IsPreview: false, IsComplete: false } => Unfinished($"{BulkChangeRequest.OutOfTime} {Problems.HowToContinue}"),
+        { IsPreview: false, IsComplete: false, IsFull: true } => Unfinished($"One request erases no more. {HowToContinue}"),
+        { IsPreview: false, IsComplete: false } => Unfinished($"{BulkChangeProblems.OutOfTime} {HowToContinue}"),
         { IsPreview: false, Unsearched.Count: > 0 } => Unfinished(AdviseOnUnsearched()),
         { Unsearched.Count: > 0 } =>
             Unfinished(why: "") with

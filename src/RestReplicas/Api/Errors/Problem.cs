@@ -49,7 +49,7 @@ public sealed record Problem(string Type, int Status, string Title, string Detai
 
     public string? Hint { get; init; }
 
-    /// <summary>A JSON object whose fields are added to the body: the counts of an unfinished change, and its cursor.</summary>
+    /// <summary>A JSON object whose fields are added to the body: the counts of a bulk change, and its cursor.</summary>
     public byte[]? Progress { get; init; }
 
     /// <summary>Whether the request was refused because its <c>timeout</c> was too short.</summary>
@@ -161,7 +161,7 @@ public sealed record ProblemBody(
     string? Before,
     string? After)
 {
-    /// <summary>With <c>unfinished</c>: the counts that a success has, and <c>next</c>.</summary>
+    /// <summary>With <c>unfinished</c> and <c>incomplete</c>: the counts that a success has, and <c>next</c>.</summary>
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Progress { get; init; }
 }

@@ -7,7 +7,7 @@ namespace RestReplicas.Api.Errors;
 
 /// <summary>
 /// All problems that clients can receive. <c>outcome</c> says whether the request had an effect. With 429, 503 and 507 it certainly had
-/// none, so it can be repeated; with 500, 502 and 504 it may have had one.
+/// none, so it can be repeated; with 500, 502 and 504, and with the 409 of a bulk change, it may have had one.
 /// </summary>
 public static partial class Problems
 {
@@ -28,10 +28,6 @@ public static partial class Problems
     /// The detail if the client required that no document exists. Naming its version would invite clients to overwrite it.
     /// </summary>
     public const string AlreadyThere = "There is already a document with this id.";
-
-    public const string HowToContinue =
-        "To continue, repeat the request with the same Idempotency-Key, if it had one. "
-        + "Otherwise repeat it with 'next' as 'cursor', until 'next' is null.";
 
     /// <summary>Returns the refusal of a change in the words for its condition.</summary>
     public static Problem For(Condition? condition, Problem refusal) =>
@@ -369,6 +365,23 @@ public static partial class Problems
     /// <param name="progress">The counts and the cursor, as a JSON object.</param>
     public static Problem Unfinished(string detail, byte[] progress) =>
         new("unfinished", 504, "The change is not finished.", detail) { Outcome = Outcomes.Unknown, Progress = progress };
+
+    /// <summary>A bulk change has come to its end, but has left out documents.</summary>
+    /// <param name="result">The counts, as a JSON object.</param>
+    public static Problem Incomplete(string detail, byte[] result) =>
+        new("incomplete", 409, "The change has left out documents.", detail) { Outcome = Outcomes.Committed, Progress = result };
+
+    public static Problem CursorExpired() =>
+        new(
+            "cursor-expired",
+            410,
+            "The change of that cursor cannot be continued.",
+            "The cluster has no record of how far the change has come: its last step is more than 24 hours old, or the cluster was "
+            + "restored from an older state. This request has changed nothing, and the earlier parts stay in effect. "
+            + "Send a new request whose filter selects only the remaining documents, or undo the change by its Replica-Request.")
+        {
+            Parameter = "cursor",
+        };
 
     public static Problem TooStale(string detail) =>
         new("too-stale", 504, "This node cannot show a state that is fresh enough.", detail);

@@ -88,15 +88,21 @@ public static class HistoryDocs
             new(
                 200,
                 "'skippedDocuments' names documents that stay as they are, with the reason. "
-                + "'conflicting' names documents that were left out because of a unique index. "
-                + "'next' is null, unless you have asked for parts.",
+                + "'incomplete' is absent and 'next' is null, unless you have asked for parts.",
                 """{"restored":155,"skipped":1,"skippedDocuments":[{"id":"saga","reason":"The document has other content, from a write """
-                + """that is not undone."}],"conflicts":1"""
-                + ""","conflicting":[{"id":"edda","index":"isbn","holder":"edda-2"}],"invalid":0,"next":null}""",
+                + """that is not undone."}],"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
                 typeof(BulkChangeBody)),
         ],
         Headers = BulkChangeDocs.Delete.Headers,
-        Problems = [.. BulkChangeDocs.StepProblems, .. HistoryProblems, QueryDocs.Stopped, Problems.StorageFull(), .. QueryProblems],
+        Problems =
+        [
+            .. BulkChangeDocs.StepProblems,
+            BulkChangeProblems.Incomplete(leftOut: 1, new BulkChangeBody { Restored = 155, Skipped = 0, Conflicts = 1, Incomplete = true }),
+            .. HistoryProblems,
+            QueryDocs.Stopped,
+            Problems.StorageFull(),
+            .. QueryProblems,
+        ],
     };
 }
 

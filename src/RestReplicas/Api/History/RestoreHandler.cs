@@ -108,7 +108,7 @@ public sealed class RestoreHandler(
     {
         var progress = new BulkChangeProgress(bulkChange);
         var write = new BulkChangeRequest(bulkChangeWriter, progress, list.QueryKey, conditions);
-        var answer = await writes.Execute(context, write);
+        var answer = await write.Execute(writes, context);
         if (answer is WriteResponse)
         {
             costs.Report(context, list.Query, progress.Search.Time, progress.Search.Cost);
@@ -163,11 +163,11 @@ public sealed class RestoreHandler(
             return StopHints.Refuse("The preview was not finished", QueryStop.Time, list.Query, reader, StopHints.InParts);
         }
 
-        var tally = preview.Tally;
+        var counts = preview.Tally.Counts;
         List<(string, object)> fields =
         [
-            ("skipped", tally.Skipped), ("skippedDocuments", preview.Skipped),
-            ("conflicts", tally.Conflicts), ("conflicting", tally.Conflicting), ("invalid", tally.Invalid),
+            ("skipped", counts.Skipped + counts.Kept), ("skippedDocuments", preview.Skipped),
+            ("conflicts", counts.Conflicts), ("conflicting", preview.Tally.Conflicting), ("invalid", counts.Invalid),
         ];
         if (bulkChange.Operation is BulkRestore { MayBeIncomplete: true })
         {

@@ -1,7 +1,6 @@
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Http.Parameters;
-using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Replication;
 using RestReplicas.Storage.Log;
 using RestReplicas.Storage.Reader;
@@ -55,11 +54,19 @@ public sealed class PositionHandler(
     {
         PositionState.Committed(null) => new(at.ToString(), "committed", null),
         PositionState.Committed({ } outcome) =>
-            new(at.ToString(), "committed", Body(WriteResponse.Of(at, StoredProgress.RemoveFrom(outcome)), withIds)),
+            new(at.ToString(), "committed", Body(WriteResponse.Of(at, WithoutProgress(outcome)), withIds)),
         PositionState.Forgotten => new(at.ToString(), "committed", null, OutcomeKept: false),
         PositionState.Pending => new(at.ToString(), "pending", null),
         PositionState.Lost => new(at.ToString(), "lost", null),
         _ => new(at.ToString(), "unknown", null),
+    };
+
+    /// <summary>Up to 1.0.2776, a bulk change stored its progress as the last id of an outcome. No document's id begins like it.</summary>
+    private static Outcome WithoutProgress(Outcome outcome) => outcome switch
+    {
+        Outcome.Done { Ids: [.., ['\u007f', ..]] } done => new Outcome.Done([.. done.Results.SkipLast(1)], [.. done.Ids.SkipLast(1)]),
+        Outcome.Replayed replay => replay with { First = WithoutProgress(replay.First) },
+        _ => outcome,
     };
 
     private static OutcomeBody Body(WriteResponse result, bool withIds) => new(

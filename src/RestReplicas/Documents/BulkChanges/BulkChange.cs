@@ -7,15 +7,15 @@ public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, in
 {
     /// <summary>
     /// Returns a refusal if the filters do not fit the stored values; otherwise null. It is called before a request changes a document
-    /// or returns a cursor, unless <see cref="HasBegun"/>. A change may remove the values that the filters fitted.
+    /// or returns a cursor, until the change has made a step. A change may remove the values that the filters fitted.
     /// </summary>
     public Func<GuardSample, ValueTask<DocumentRefusal.Unclear?>> JudgeFilters { get; init; } = _ => default;
 
-    /// <summary>Whether the client has not asked for parts, so that the request fails if it ends early.</summary>
+    /// <summary>Whether the client has not asked for parts, so that the request fails unless it does all that was asked.</summary>
     public bool MustFinish { get; init; }
 
-    /// <summary>Whether the request continues one that has made a step. The cursor of a list names no step.</summary>
-    public bool HasBegun => Start.FirstStep is not null;
+    /// <summary>The counts of the whole change when the request's cursor was issued. The request's own counts run from there.</summary>
+    public BulkCounts CountsOfCursor => Start.Record?.Counts ?? default;
 
     /// <summary>The position after which the first document follows.</summary>
     public QueryPosition Start => Query.After ?? new QueryPosition([], "");

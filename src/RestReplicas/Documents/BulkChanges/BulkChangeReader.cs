@@ -76,9 +76,6 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         return (preview, null);
     }
 
-    /// <inheritdoc cref="DocumentReader.FindLastStep"/>
-    internal long FindLastStep(RequestName request) => reader.FindLastStep(request);
-
     internal static TimeSpan TimeToRead(Deadline deadline, TimeSpan most) => deadline.AtMost(most * PagesInTimeout) / PagesInTimeout;
 
     /// <summary>An empty page is judged, too, unless it is the last: then the filters select nothing, and no cursor continues.</summary>
@@ -111,9 +108,6 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
 /// <param name="Deadline">The request's deadline.</param>
 public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudget Work, Deadline Deadline)
 {
-    /// <summary>Documents that were written after this position are skipped; null if none are.</summary>
-    public Position? SkipWrittenAfter { get; init; }
-
     /// <summary>Whether nothing was changed yet, so that the filters are judged (<see cref="BulkChange.JudgeFilters"/>).</summary>
     public bool IsFirst { get; init; }
 

@@ -22,7 +22,18 @@ public sealed class BulkChangeStep(QueryPosition after)
         ItemsThrough(End.Id).Where(item => item.Change is not null).Select(item => item.Document);
 
     /// <summary>The counts of this step. A holder that is left out is not counted, because its own step counts it.</summary>
-    public Tally Tally => TallyThrough(End.Id) with { Invalid = _items.Values.Count(item => item.IsInvalid) };
+    public Tally Tally
+    {
+        get
+        {
+            var between = TallyThrough(End.Id);
+            var invalid = _items.Values.Count(item => item.IsInvalid);
+            return between with { Counts = between.Counts with { Changed = Changed, Invalid = invalid } };
+        }
+    }
+
+    /// <summary>The number of documents that the step changes.</summary>
+    public int Changed => _items.Values.Count(item => item.Change is not null);
 
     /// <summary>Whether no document was added yet.</summary>
     public bool IsEmpty => _items.Count == 0;
@@ -32,9 +43,6 @@ public sealed class BulkChangeStep(QueryPosition after)
 
     /// <summary>Whether no document of the bulk change follows.</summary>
     public bool IsLast { get; private set; }
-
-    /// <summary>Whether the step changes a document outside its positions.</summary>
-    internal bool HasHolders => _items.Keys.Any(id => !IsBetween(id, End.Id));
 
     /// <summary>Whether the step takes or releases unique values, which decide about the conflicts of other documents.</summary>
     internal bool AffectsLaterSteps => _items.Values.Any(item => item.MovesValues);
@@ -48,10 +56,16 @@ public sealed class BulkChangeStep(QueryPosition after)
     {
         var items = ItemsThrough(id).ToList();
         var conflicts = _conflicts.FindAll(conflict => IsBetween(conflict.Id, id));
-        var invalid = items.Count(item => item.IsInvalid);
-        return new(items.Count(item => item.IsSkipped), invalid, conflicts.Count, [.. conflicts.Take(Tally.MaxNamed)])
+        var counts = new BulkCounts(
+            Changed: items.Count(item => item.Change is not null),
+            Skipped: items.Count(item => item.IsSkipped),
+            Kept: items.Count(item => item.IsKept),
+            Invalid: items.Count(item => item.IsInvalid),
+            conflicts.Count);
+        return new(counts)
         {
             Unfit = [.. UnfitThrough(id).Take(Tally.MaxNamed)],
+            Conflicting = [.. conflicts.Take(Tally.MaxNamed)],
         };
     }
 

@@ -7,6 +7,8 @@ namespace RestReplicas.Documents.BulkChanges;
 /// <summary>Deletes each document.</summary>
 public sealed class BulkDelete : BulkOperation
 {
+    public override BulkKind Kind => BulkKind.Deletion;
+
     public override bool WritesDocuments => false;
 
     public override Decision Decide(string collection, StoredDocument document, WorkBudget work) =>

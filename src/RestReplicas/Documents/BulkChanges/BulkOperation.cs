@@ -9,6 +9,8 @@ namespace RestReplicas.Documents.BulkChanges;
 /// <summary>What a request does to each document of a <see cref="BulkChange"/>. An instance belongs to one request.</summary>
 public abstract class BulkOperation
 {
+    public abstract BulkKind Kind { get; }
+
     /// <summary>Whether the operation writes documents, so that the request counts among the patches of a node.</summary>
     public abstract bool WritesDocuments { get; }
 
@@ -17,6 +19,9 @@ public abstract class BulkOperation
 
     /// <summary>Whether a document can be changed before or after its turn, because a second decision finds nothing to do.</summary>
     public virtual bool CanChangeInAnyOrder => false;
+
+    /// <summary>Returns the number of documents that the operation should have changed, and has not.</summary>
+    public int CountLeftOut(BulkCounts counts) => counts.Skipped + counts.Conflicts + (WritesInvalidDocuments ? 0 : counts.Invalid);
 
     /// <summary>Called on the leader before each attempt. Returns null if the operation can begin, otherwise the reason why not.</summary>
     public virtual ValueTask<WriteResult?> Prepare(Deadline deadline) => default;
@@ -38,9 +43,14 @@ public abstract class BulkOperation
         /// <summary>Why the document stays although it is not as the client wants it; null unless it is skipped.</summary>
         public string? Reason { get; private init; }
 
+        /// <summary>Whether the client has not asked to change such a document, so that it is only reported.</summary>
+        public bool IsKept { get; private init; }
+
         public static Decision NothingToDo => new(Change: null);
 
         public static Decision Skip(string reason) => new(Change: null) { Reason = reason };
+
+        public static Decision Keep(string reason) => new(Change: null) { Reason = reason, IsKept = true };
 
         public static Decision Write(Change change, StoredDocument? replaced) => new(change) { Replaced = replaced };
     }

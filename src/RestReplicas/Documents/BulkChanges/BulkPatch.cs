@@ -10,6 +10,8 @@ public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expir
 {
     public Patch Patch => patch;
 
+    public override BulkKind Kind => BulkKind.Patch;
+
     public override bool WritesDocuments => true;
 
     /// <summary>Returns the document as the patch would leave it; null if the patch does not fit.</summary>

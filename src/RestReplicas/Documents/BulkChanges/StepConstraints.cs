@@ -19,12 +19,10 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
     /// <exception cref="WorkBudgetException">The document takes more work than is left.</exception>
     public StepItem Decide(StoredDocument document)
     {
-        var decision = document.Version > bounds.SkipWrittenAfter
-            ? BulkOperation.Decision.Skip("The document was written after the first attempt of this request began.")
-            : bulkChange.Operation.Decide(bulkChange.Query.Collection, document, bounds.Work);
+        var decision = bulkChange.Operation.Decide(bulkChange.Query.Collection, document, bounds.Work);
         if (decision.Change is null)
         {
-            return new StepItem(document, Change: null) { Reason = decision.Reason };
+            return new StepItem(document, Change: null) { Reason = decision.Reason, IsKept = decision.IsKept };
         }
 
         var released = decision.Replaced is { } replaced ? _constraints.CountValues(replaced.Body) : 0;
@@ -89,7 +87,10 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
 internal sealed record StepItem(StoredDocument Document, Change? Change)
 {
     /// <summary>Whether the operation has skipped the document.</summary>
-    public bool IsSkipped => Reason is not null && !IsInvalid;
+    public bool IsSkipped => Reason is not null && !IsInvalid && !IsKept;
+
+    /// <inheritdoc cref="BulkOperation.Decision.IsKept"/>
+    public bool IsKept { get; init; }
 
     /// <summary>Why the document is skipped, or is left out as invalid; otherwise null.</summary>
     public string? Reason { get; init; }

@@ -2,33 +2,23 @@ using RestReplicas.Storage.Constraints;
 
 namespace RestReplicas.Documents.BulkChanges;
 
-/// <summary>The documents of a bulk change that are not as the client wants them.</summary>
-/// <param name="Skipped">The number of documents that the operation skipped.</param>
-/// <param name="Invalid">The number of documents that do not fit the schema.</param>
-/// <param name="Conflicts">The number of documents that were left out because they would break a unique index.</param>
-/// <param name="Conflicting">The first of the conflicting documents.</param>
-public sealed record Tally(int Skipped, int Invalid, int Conflicts, IReadOnlyList<Conflict> Conflicting)
+/// <summary>The counts of some documents of a bulk change, with the first of those that are left unchanged.</summary>
+public sealed record Tally(BulkCounts Counts)
 {
     public const int MaxNamed = 100;
 
-    public static readonly Tally None = new(0, 0, 0, []);
+    public static readonly Tally None = new(default(BulkCounts));
 
-    /// <summary>The first documents that are skipped, or left out as invalid. Steps do not store them in the log.</summary>
+    /// <summary>The first documents that are skipped, kept, or left out as invalid.</summary>
     public IReadOnlyList<UnfitDocument> Unfit { get; init; } = [];
 
-    [JsonIgnore]
-    public bool IsEmpty => this is { Skipped: 0, ConcernsConstraints: false };
+    /// <summary>The first documents that would break a unique index.</summary>
+    public IReadOnlyList<Conflict> Conflicting { get; init; } = [];
 
-    [JsonIgnore]
-    public bool ConcernsConstraints => Invalid > 0 || Conflicts > 0;
-
-    public Tally Add(Tally more) => new(
-        Skipped + more.Skipped,
-        Invalid + more.Invalid,
-        Conflicts + more.Conflicts,
-        [.. Conflicting.Concat(more.Conflicting).Take(MaxNamed)])
+    public Tally Add(Tally more) => new(Counts.Add(more.Counts))
     {
         Unfit = [.. Unfit.Concat(more.Unfit).Take(MaxNamed)],
+        Conflicting = [.. Conflicting.Concat(more.Conflicting).Take(MaxNamed)],
     };
 }
 

@@ -1,14 +1,18 @@
 using RestReplicas.Replication.Pending;
+using RestReplicas.Storage.BulkChanges;
 
 namespace RestReplicas.Documents.Erasures;
 
 /// <summary>A request to erase the history of all documents that have a matching version, and how far it has come.</summary>
-public sealed class Erasure
+/// <param name="start">The place of the request's cursor.</param>
+/// <param name="mark">The record that the cursor leads to; null if there is none.</param>
+public sealed class Erasure(ErasurePlace start, RecordMark? mark)
 {
     private const int MaxPreviewed = 1000;
     private const int MaxErased = 100_000;
 
-    private int _erasedEarlier;
+    private readonly BulkCounts _ofCursor = mark?.Counts ?? default;
+    private BulkCounts _total = mark?.Counts ?? default;
 
     public required GuardedQuery Search { get; init; }
 
@@ -19,54 +23,65 @@ public sealed class Erasure
 
     public required bool IsPreview { get; init; }
 
-    /// <summary>The key under which a retry finds where this request has ended; null if it begins again.</summary>
-    public IdempotencyKey? ResumeKey { get; init; }
+    /// <summary>The key that leads to the record until the erasure is finished; null if a retry begins again.</summary>
+    public KeyHash? Key { get; init; }
 
-    /// <summary>Whether a match was erased, also before the cursor. The filters are then judged no more.</summary>
-    public required bool HasMatched { get; set; }
+    /// <summary>Logs the ids of a step that has happened, or may have.</summary>
+    public required Action<IReadOnlyList<string>, WriteResult> LogStep { get; init; }
 
-    /// <summary>Records the ids of a step that has happened, or may have.</summary>
-    public required Action<IReadOnlyList<string>, WriteResult> Record { get; init; }
+    /// <inheritdoc cref="ErasurePlace.HasMatched"/>
+    public bool HasMatched { get; private set; } = start.HasMatched;
 
-    /// <summary>The position up to which all matches are erased.</summary>
-    public required VersionPosition Position { get; set; }
+    /// <inheritdoc cref="ErasurePlace.Position"/>
+    public VersionPosition Position { get; private set; } = start.Position;
 
     /// <summary>The nodes that have missed a part of the search, also in the requests that this one continues.</summary>
-    public required SortedSet<string> Unsearched { get; init; }
+    public SortedSet<string> Unsearched { get; } = new(start.Unsearched, StringComparer.Ordinal);
 
-    /// <summary>The documents whose history is erased, or would be.</summary>
+    /// <summary>The documents whose history this request has erased, or would erase.</summary>
     public SortedSet<string> Ids { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The number of documents whose history is erased, also by earlier attempts.</summary>
-    public int Erased => IsPreview ? 0 : _erasedEarlier + Ids.Count;
+    /// <summary>The number of documents since the cursor whose history is erased, also by other attempts.</summary>
+    public int Erased => IsPreview ? 0 : _total.Since(_ofCursor).Changed;
 
     /// <summary>The number of these documents whose current version matches, and stays.</summary>
-    public int Current { get; set; }
+    public int Current => _total.Since(_ofCursor).Kept;
 
     public bool IsComplete => Position == VersionPosition.End;
 
-    /// <summary>Whether all nodes were searched to the end.</summary>
-    public bool IsWhole => IsComplete && Unsearched.Count == 0;
-
     public bool IsFull => Ids.Count >= (IsPreview ? MaxPreviewed : MaxErased);
 
-    /// <summary>The result of the latest step; null if there was none.</summary>
+    public ErasurePlace Place => new(Position, HasMatched, Unsearched);
+
+    /// <summary>The record that the response's cursor leads to; null if there is none.</summary>
+    public RecordMark? Mark => Record is { } version ? new RecordMark(version, _total) : null;
+
+    /// <summary>The version of the erasure's record; null if none is known.</summary>
+    internal RecordVersion? Record { get; set; } = mark?.Version;
+
+    /// <summary>The result of the latest step that has erased something; null if there was none.</summary>
     internal WriteResult? LatestStep { get; set; }
 
-    /// <summary>After the end, a retry begins again, because it is meant to search the nodes that were missed.</summary>
-    internal ErasureResumePoint ToResumePoint() => IsComplete
-        ? new(VersionPosition.Start, HasMatched, Unsearched: [], IsWhole ? 0 : Erased, Current: 0)
-        : new(Position, HasMatched, [.. Unsearched], Erased, Current);
-
-    internal void ResumeAt(ErasureResumePoint point)
+    /// <summary>Returns the progress after some matches are erased.</summary>
+    /// <param name="through">The position up to which all matches are then erased.</param>
+    internal BulkProgress After(IReadOnlyList<VersionMatch> matches, VersionPosition through)
     {
-        Position = point.Position;
-        HasMatched = point.HasMatched;
-        Unsearched.UnionWith(point.Unsearched);
-        _erasedEarlier = point.Erased;
-        Current = point.Current;
+        var place = new ByteWriter();
+        new ErasurePlace(through, HasMatched || matches.Count > 0, Unsearched).Write(place);
+        var added = matches.Where(match => !Ids.Contains(match.Id)).ToList();
+        var counts = default(BulkCounts) with { Changed = added.Count, Kept = added.Count(match => match.IsCurrent) };
+        return new BulkProgress(place.Written, _total.Add(counts), IsFinished: through == VersionPosition.End);
     }
-}
 
-/// <summary>Where an unfinished attempt of an erasure has ended.</summary>
-internal sealed record ErasureResumePoint(VersionPosition Position, bool HasMatched, string[] Unsearched, int Erased, int Current);
+    internal void AdvanceTo(BulkProgress progress)
+    {
+        var place = ErasurePlace.Read(new ByteReader(progress.Place));
+        Position = place.Position;
+        HasMatched = place.HasMatched;
+        Unsearched.UnionWith(place.Unsearched);
+        _total = progress.Counts;
+    }
+
+    /// <summary>False if the cluster was restored from a state before the request's cursor.</summary>
+    internal bool CanContinueFrom(BulkRecord record) => record.Progress.Counts.Includes(_ofCursor);
+}

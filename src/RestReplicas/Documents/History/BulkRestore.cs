@@ -13,7 +13,8 @@ namespace RestReplicas.Documents.History;
 /// <summary>Writes documents of the history again. It reverts no write from outside its scope, and says why it skips a document.</summary>
 public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentReader reader, RestorePointWaiter restorePoints) : BulkOperation
 {
-    private static readonly Decision WrittenAgain = Decision.Skip("The document has other content, from a write that is not undone.");
+    private const string WrittenAgain = "The document has other content, from a write that is not undone.";
+
     private static readonly Decision Expired = Decision.Skip("The expiry time of the earlier version has passed.");
 
     private static readonly Decision ExpiredAfterChange = Decision.Skip(
@@ -28,6 +29,8 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
 
     /// <summary>The cluster's time when the attempt began, in Unix milliseconds.</summary>
     private long _now;
+
+    public override BulkKind Kind => BulkKind.Restore;
 
     public override bool WritesDocuments => true;
 
@@ -99,7 +102,12 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
             return Decision.NothingToDo;
         }
 
-        return isUndone ? Expired : WrittenAgain;
+        if (isUndone)
+        {
+            return Expired;
+        }
+
+        return scope.UndoesWrites ? Decision.Skip(WrittenAgain) : Decision.Keep(WrittenAgain);
     }
 
     /// <summary>Defines the indexes again that were deleted since the restore point, unless filters select only some documents.</summary>

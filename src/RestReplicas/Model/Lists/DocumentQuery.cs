@@ -74,6 +74,9 @@ public sealed record QueryPosition(IReadOnlyList<byte[]> Keys, string Id)
 
     /// <summary>In the cursor of a bulk change, the position of its first step; null if the next step begins a request.</summary>
     public Position? FirstStep { get; init; }
+
+    /// <summary>In the cursor of a bulk change, its record; null if it has none. The change continues where the record is.</summary>
+    public RecordMark? Record { get; init; }
 }
 
 public sealed record SortPath(FieldPath Path, bool Descending);

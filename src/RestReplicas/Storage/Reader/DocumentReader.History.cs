@@ -57,9 +57,6 @@ public sealed partial class DocumentReader
     public bool IsStepOf(RequestName request, long index) =>
         Read((reader, _) => new RequestSteps(reader.Connection, request).Include(index));
 
-    /// <summary>Returns the index of a request's last entry; 0 if none is recorded.</summary>
-    public long FindLastStep(RequestName request) => Read((reader, _) => new RequestSteps(reader.Connection, request).Last);
-
     /// <inheritdoc cref="VersionSearch.Read"/>
     public (VersionPage Page, IReadOnlyList<StoredDocument> Versions) SearchVersions(DocumentQuery query, VersionPosition after) =>
         Read((reader, state) =>

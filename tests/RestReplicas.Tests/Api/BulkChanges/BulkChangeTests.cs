@@ -39,18 +39,18 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
 
         async Task Meet(string expected, Func<Task<TestResponse>> attempt)
         {
-            var before = _node.Status.Applied.Index;
-            using var turn = new DocumentLock(_node.Services.GetRequiredService<DocumentLocks>(), [new("books", "")]);
+            var steps = new DocumentName("books", "");
+            using var turn = new DocumentLock(_node.Services.GetRequiredService<DocumentLocks>(), [steps]);
             Assert.True(await turn.Take(Deadline.After(Eventually.Limit), Cancelled));
             var attempts = new[] { attempt(), attempt() };
-            await _node.Until(status => status.Applied.Index >= before + attempts.Length);
+            await Eventually.Holds(() => turn.EntryOf(steps).Users > attempts.Length);
             turn.Dispose();
             Assert.All(await Task.WhenAll(attempts), answer => Assert.Equal(expected, answer.Text));
         }
     }
 
     [Fact]
-    public async Task Each_page_of_a_delete_by_filter_with_an_idempotency_key_replays_its_first_outcome()
+    public async Task Each_page_of_a_delete_by_filter_with_an_idempotency_key_counts_to_the_end_and_spares_new_matches()
     {
         var key = ("Idempotency-Key", "once");
         var first = (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Is(200);
@@ -62,7 +62,7 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
             (await _node.Put($"/v1/books/{id}", """{"even":true}""")).Is(201);
         }
 
-        Assert.Equal(first.Counts, (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Counts);
+        Assert.Equal("""{"deleted":250,"next":null}""", (await _node.Send("DELETE", "/v1/books?even=true&limit=240", key)).Text);
         Assert.Equal("""{"deleted":10,"next":null}""", (await _node.Send("DELETE", rest, key)).Text);
         Assert.Equal(254, await Count());
     }
@@ -154,7 +154,7 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
         foreach (var timeout in (int[])[1, 3, 10, 30, 100, 50_000])
         {
             var answer = await _node.Send("DELETE", $"/v1/books?n[gte]=0&timeout={timeout}");
-            Assert.True(answer.Status is 200 or 429 or 504, answer.Text);
+            Assert.True(answer.Status is 200 or 409 or 429, answer.Text);
             var isToldSo = answer.Status == 200 && answer.Json.GetProperty("next").GetString() is null;
             Assert.True(answer.Field("outcome") == "unknown" || isToldSo == (await Count() == 0), answer.Text);
         }

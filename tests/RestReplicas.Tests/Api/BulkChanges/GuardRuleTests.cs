@@ -127,8 +127,9 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     {
         (await Node.Put($"/v1/{_c}/a", """{"n":1,"runs":"none"}""")).Is(201);
 
-        var migration = (await Send("_patch", """{"n":{"$ne":"2.0"}}""", ""","update":{"$set":{"n":"2.0"},"$inc":{"runs":1}}""")).Is(200);
+        var migration = await Send("_patch", """{"n":{"$ne":"2.0"}}""", ""","update":{"$set":{"n":"2.0"},"$inc":{"runs":1}}""");
 
+        migration.IsIncomplete();
         Assert.Equal(("2", "1"), (migration.Field("patched"), migration.Field("unfit")));
     }
 

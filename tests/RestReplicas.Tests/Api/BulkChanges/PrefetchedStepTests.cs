@@ -35,7 +35,7 @@ public sealed class PrefetchedStepTests : FolderTest
 
         // The last 99 want the value that another document of their step keeps.
         var patched = await node.PostQuery("seats/_patch", """{"all":true,"update":{"$min":{"n":5900},"$set":{"sold":true}}}""");
-        Assert.Equal(5901, patched.Is(200).Json.GetProperty("patched").GetInt32());
+        Assert.Equal(5901, patched.IsIncomplete().Json.GetProperty("patched").GetInt32());
         (await node.Put("/v1/seats/new?timeout=60000", """{"n":3000}""")).Is(409);
 
         var deleted = await node.PostQuery("seats/_delete", """{"where":{"sold":true}}""");

@@ -63,7 +63,7 @@ public sealed class RemovalClusterTests : FolderTest
         (await leader.Send("POST", "/cluster/transfer")).Is(200);
 
         var first = await patching;
-        List<TestResponse> answers = [first.Field("next") is null ? first.Is(200) : first.IsProblem(504, "unfinished", "unknown")];
+        List<TestResponse> answers = [first.Field("next") is null ? first.Is(200) : first.IsProblem(409, "unfinished", "unknown")];
         while (answers[^1].Field("next") is { } cursor)
         {
             answers.Add((await Patch(leader, $"&cursor={cursor}")).Is(200));

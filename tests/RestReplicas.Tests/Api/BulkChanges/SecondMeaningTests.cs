@@ -145,21 +145,34 @@ public sealed class SecondMeaningTests(WebNodeFixture fixture) : IClassFixture<W
     }
 
     [Theory]
-    [InlineData("", "&limit=100", 200, 2)]
-    [InlineData("&limit=100", "", 200, 2)]
-    [InlineData("&limit=1", "&limit=100", 200, 1)]
-    [InlineData("&limit=1", "", 504, 1)]
-    public async Task A_retry_with_another_limit_is_not_applied_again(string first, string second, int status, int patched)
+    [InlineData("", "&limit=100", 2)]
+    [InlineData("&limit=100", "", 2)]
+    [InlineData("&limit=1", "&limit=1", 1)]
+    [InlineData("&limit=1", "&limit=100", 2)]
+    [InlineData("&limit=1", "", 2)]
+    public async Task A_retry_with_another_limit_changes_no_document_again(string first, string second, int patched)
     {
         (await Increment(first)).Is(200);
 
-        var retry = (await Increment(second)).Is(status);
+        var retry = (await Increment(second)).Is(200);
 
         var sums = (await Node.GetQuery($"{_c}/_summary?sum=credit")).PageItems();
         Assert.Equal(($"{patched}", patched), (retry.Field("patched"), sums.SumOfTotals("credit")));
 
         Task<TestResponse> Increment(string limit) => Node.Send(
             "PATCH", $"/v1/{_c}?status=void{limit}", WebNode.Content("""{"$inc":{"credit":1}}"""), ("Idempotency-Key", _c));
+    }
+
+    [Theory]
+    [InlineData("all=true")]
+    [InlineData("status=void&all=true")]
+    public async Task A_list_refuses_the_parameter_that_confirms_a_deletion(string query)
+    {
+        await Put("notice", """{"all":true}""");
+
+        (await Node.Get($"/v1/{_c}?{query}")).IsProblem(400, "invalid-request").AssertDetailContains("all[eq]=true");
+
+        Assert.Equal("notice", (await Node.Get($"/v1/{_c}?all[eq]=true")).JoinItemField("id"));
     }
 
     private async Task Put(string id, string json) => (await Node.Put($"/v1/{_c}/{id}", json)).Is(201);

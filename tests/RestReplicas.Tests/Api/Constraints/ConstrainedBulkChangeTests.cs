@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using RestReplicas.Model.BulkChanges;
 using RestReplicas.Tests.Api.History;
 using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
@@ -21,10 +22,10 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 3);
 
-        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(7))).Counts);
+        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(7))).IsIncomplete().Counts);
         Assert.Equal("d0000=7 d0001=1 d0002=2", await Node.Values(_c));
 
-        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(2))).Counts);
+        Assert.Equal("""{"patched":1,"unfit":2,"next":null}""", (await Node.Merge(All, N(2))).IsIncomplete().Counts);
         Assert.Equal("d0000=7 d0001=1 d0002=2", await Node.Values(_c));
     }
 
@@ -34,7 +35,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         (await Node.DefineIndex(_c)).Is(201);
         await Node.FillNumbered(_c, 4);
 
-        Assert.Equal("""{"patched":0,"unfit":3,"next":null}""", (await Node.Patch($"/v1/{_c}?n[lt]=3", Increment)).Counts);
+        Assert.Equal("""{"patched":0,"unfit":3,"next":null}""", (await Node.Patch($"/v1/{_c}?n[lt]=3", Increment)).IsIncomplete().Counts);
     }
 
     [Fact]
@@ -43,7 +44,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         await Node.FillNumbered(_c, 3);
         (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":2}}}""")).Is(201);
 
-        Assert.Equal("""{"patched":2,"unfit":1,"next":null}""", (await Node.Patch(All, Increment)).Counts);
+        Assert.Equal("""{"patched":2,"unfit":1,"next":null}""", (await Node.Patch(All, Increment)).IsIncomplete().Counts);
         Assert.Equal("d0000=1 d0001=2 d0002=2", await Node.Values(_c));
     }
 
@@ -55,7 +56,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
 
         Assert.Equal("""{"patched":11,"unfit":0,"next":null}""", (await Node.Merge(All, """{"m":1}""")).Text);
         var tooMany = await Node.Patch($"/v1/{_c}?.id=d0000", """[{"op":"add","path":"/n/-","value":-1}]""");
-        Assert.Equal("""{"patched":0,"unfit":1,"next":null}""", tooMany.Counts);
+        Assert.Equal("""{"patched":0,"unfit":1,"next":null}""", tooMany.IsIncomplete().Counts);
     }
 
     [Fact]
@@ -73,8 +74,8 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         Assert.Equal(
             ("d0000,d0002", "1", Conflicting), (preview.JoinItemField("id"), preview.Field("conflicts"), preview.Field("conflicting")));
         Assert.Equal(
-            $$"""{"restored":2,"skipped":0,"changed":0,"conflicts":1,"conflicting":{{Conflicting}},"invalid":0,"next":null}""",
-            restore.Text);
+            $$"""{"restored":2,"skipped":0,"conflicts":1,"conflicting":{{Conflicting}},"invalid":0,"incomplete":true,"next":null}""",
+            restore.IsIncomplete().Counts);
         (await Node.PutN(_c, "other", 2)).IsUniqueConflictWith("d0002");
 
         (await Node.Delete($"/v1/{_c}/new")).Is(204);
@@ -103,7 +104,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         var mistake = (await Node.Patch(All, Increment)).Is(200);
         (await Node.PutN(_c, "new", 10)).Is(201);
 
-        var undo = (await Node.Undo(_c, mistake)).Is(200);
+        var undo = (await Node.Undo(_c, mistake)).IsIncomplete();
 
         Assert.Equal("""[{"id":"d0001","index":"one","holder":"new"}]""", undo.Field("conflicting"));
         Assert.Equal("d0000=0 d0001=11 new=10", await Node.Values(_c));
@@ -117,7 +118,7 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         (await Node.DefineIndex(_c, UniqueElementsOfN)).Is(201);
 
         var preview = (await Node.Restore(_c, mistake, "&preview=true&limit=1000")).Is(200);
-        var restore = (await Node.Restore(_c, mistake)).Is(200);
+        var restore = (await Node.Restore(_c, mistake)).IsIncomplete();
 
         Assert.Equal(["d0001 ", "d0003 d0002", "d0201 d0000"], Conflicts(restore));
         Assert.Equal(Conflicts(restore), Conflicts(preview));
@@ -134,14 +135,14 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         (await Node.Put($"/v1/{_c}/_schema", """{"properties":{"n":{"maximum":0}}}""")).Is(201);
 
         var preview = (await Node.Restore(_c, mistake, "&preview=true")).Is(200);
-        var restore = (await Node.Restore(_c, mistake)).Is(200);
+        var restore = (await Node.Restore(_c, mistake)).IsIncomplete();
 
         Assert.Equal(("2", "2", "1"), (preview.Field("invalid"), restore.Field("invalid"), restore.Field("conflicts")));
         Assert.Equal("d0000=0 d0001=1 d0002=2 new=3", await Node.Values(_c));
     }
 
     [Fact, Tier(Tier.Full)]
-    public async Task A_restore_retried_with_its_idempotency_key_reports_the_same_conflicts_after_a_value_is_freed()
+    public async Task A_restore_retried_with_its_idempotency_key_counts_the_same_conflicts_after_a_value_is_freed()
     {
         var key = ("Idempotency-Key", _c);
         (await Node.DefineIndex(_c)).Is(201);
@@ -149,21 +150,21 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
         (await Node.Batch(Enumerable.Range(0, 150).Select(i => PutOf(_c, $"new{i}", N(i * 3))))).Is(200);
 
-        var first = (await Node.Restore(_c, mistake, "", key)).Is(200);
+        var first = (await Node.Restore(_c, mistake, "", key)).IsIncomplete();
         (await Node.Delete($"/v1/{_c}/new0")).Is(204);
-        var again = (await Node.Restore(_c, mistake, "", key)).Is(200);
+        var again = (await Node.Restore(_c, mistake, "", key)).IsIncomplete();
 
         Assert.Equal(("300", "150"), (first.Field("restored"), first.Field("conflicts")));
         Assert.Equal(Enumerable.Range(0, 100).Select(i => $"d{i * 3:D4} new{i}"), Conflicts(first));
-        Assert.Equal(first.Counts, again.Counts);
+        Assert.Equal(("300", "150"), (again.Field("restored"), again.Field("conflicts")));
         (await Node.Get($"/v1/{_c}/d0000")).Is(404);
     }
 
-    /// <summary>The first attempt ends after one step, as when its leader fails, so it stores no end.</summary>
+    /// <summary>The first attempt ends after one step, as when its leader fails.</summary>
     [Fact]
     public async Task A_resumed_restore_also_counts_the_conflicts_of_the_interrupted_attempt()
     {
-        await Node.FillWith(_c, 650, i => N(i < 200 || i % 100 == 50 ? -1 : i)); // the first 200 make a step without an entry
+        await Node.FillWith(_c, 650, i => N(i < 200 || i % 100 == 50 ? -1 : i)); // the first 200 make a step that changes nothing
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
         (await Node.DefineIndex(_c)).Is(201);
         (await Node.PutN(_c, "new", -1)).Is(201);
@@ -173,9 +174,9 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         var interrupted = await Node.RestoreWithKey(_c, mistake["Replica-At"]!, until: null, reserve: _ => steps++ == 0);
         var completed = await Node.RestoreWithKey(_c, mistake["Replica-At"]!, until: null, reserve: _ => true);
 
-        Assert.InRange(interrupted.Changed, 1, 200);
-        Assert.Equal((446, 204, 10, null), (completed.Changed, completed.Tally.Conflicts, completed.Tally.Invalid, completed.Next));
-        Assert.Equal(Enumerable.Range(0, 100).Select(i => $"d{i:D4}"), completed.Tally.Conflicting.Select(conflict => conflict.Id));
+        Assert.InRange(interrupted.Counts.Changed, 1, 200);
+        Assert.Equal(new BulkCounts(Changed: 446, Skipped: 0, Kept: 0, Invalid: 10, Conflicts: 204), completed.Counts);
+        Assert.True(completed.IsFinished);
     }
 
     [Fact]
@@ -210,6 +211,8 @@ public sealed class ConstrainedBulkChangeTests(ConstraintNode fixture) : IClassF
         await Node.FillNumbered(_c, 1);
         var mistake = (await Node.Delete($"/v1/{_c}?all=true")).Is(200);
         (await Node.Delete($"/v1/{_c}/_indexes/one")).Is(204);
+        (await Node.Delete($"/v1/{_c}/_indexes/plain")).Is(204);
+        (await Node.Delete($"/v1/{_c}/_indexes/reused")).Is(204);
         (await Node.Delete($"/v1/{_c}/_schema")).Is(204);
         (await Node.Put($"/v1/{_c}/_indexes/reused", """{"path":"d","unique":true}""")).Is(201);
 

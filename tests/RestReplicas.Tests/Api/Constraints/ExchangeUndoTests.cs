@@ -1,4 +1,5 @@
 using RestReplicas.Tests.Api.History;
+using RestReplicas.Tests.Api.Queries;
 using static RestReplicas.Tests.Api.Constraints.ConstraintRequests;
 
 namespace RestReplicas.Tests.Api.Constraints;
@@ -57,8 +58,8 @@ public sealed class ExchangeUndoTests(ConstraintNode fixture) : IClassFixture<Co
         var interrupted = await Node.RestoreWithKey(_c, mistake["Replica-At"]!, mistake["Replica-Until"], reserve: _ => steps++ == 0);
         var completed = await Node.RestoreWithKey(_c, mistake["Replica-At"]!, mistake["Replica-Until"], reserve: _ => true);
 
-        Assert.InRange(interrupted.Changed, 2, 200);
-        Assert.Equal((600, 0, null), (completed.Changed, completed.Tally.Conflicts, completed.Next));
+        Assert.InRange(interrupted.Counts.Changed, 2, 200);
+        Assert.Equal((600, 0, null), (completed.Counts.Changed, completed.Counts.Conflicts, completed.ToCursor()));
     }
 
     [Fact]
@@ -87,11 +88,11 @@ public sealed class ExchangeUndoTests(ConstraintNode fixture) : IClassFixture<Co
 
         var mistake = (await node.Patch($"/v1/{_c}?n[gte]=0", """[{"op":"increment","path":"/n","value":-1}]""")).Is(200);
 
-        var undos = new List<TestResponse> { (await node.Undo(_c, mistake)).Is(200) };
+        var undos = new List<TestResponse> { (await node.Undo(_c, mistake)).IsIncomplete() };
         while (undos[^1].Field("conflicts") != "0")
         {
             Assert.NotEqual("0", undos[^1].Field("restored"));
-            undos.Add((await node.Undo(_c, mistake)).Is(200));
+            undos.Add((await node.Undo(_c, mistake)).IsFinishedChange());
         }
 
         Assert.StartsWith("""[{"id":"d0000","index":"one","holder":"d0001"}""", undos[0].Field("conflicting"), StringComparison.Ordinal);
@@ -113,7 +114,7 @@ public sealed class ExchangeUndoTests(ConstraintNode fixture) : IClassFixture<Co
     private async Task<string> Documents() => (await Node.ReadAsSinglePage($"/v1/{_c}?limit=1000")).JoinItemField("document");
 
     private async Task<TestResponse> Undo(TestResponse mistake, string more = "") =>
-        (await Node.Restore(_c, mistake, $"&.until={mistake["Replica-Until"]}{more}")).Is(200);
+        (await Node.Restore(_c, mistake, $"&.until={mistake["Replica-Until"]}{more}", QuerySteps.InParts)).Is(200);
 
     private async Task<List<TestResponse>> Pages(TestResponse mistake, string more)
     {

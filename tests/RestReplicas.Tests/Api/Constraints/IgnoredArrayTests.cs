@@ -44,7 +44,7 @@ public sealed class IgnoredArrayTests(WebNodeFixture fixture) : IClassFixture<We
             await Node.Batch($$"""{"op":"put","collection":"{{_c}}","id":"b","document":{{document}}}"""),
             await Node.PostQuery($"{_c}/_update", $$"""{"where":{".id":"c"},"update":{"$set":{{document}} },"upsert":true}"""),
         ];
-        var bulk = (await Node.Merge($"/v1/{_c}?.id=a", document)).Is(200);
+        var bulk = (await Node.Merge($"/v1/{_c}?.id=a", document)).IsIncomplete();
 
         Assert.All(refusals, refusal => refusal.Is(400).AssertDetailContains(advice));
         Assert.Equal(("0", "1"), (bulk.Field("patched"), bulk.Field("unfit")));

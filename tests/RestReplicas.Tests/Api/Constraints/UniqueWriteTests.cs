@@ -204,7 +204,7 @@ public sealed class UniqueWriteTests(ConstraintNode fixture) : IClassFixture<Con
     }
 
     [Fact]
-    public async Task Emptying_a_collection_frees_its_unique_values_and_keeps_its_constraints()
+    public async Task Emptying_a_collection_frees_its_unique_values_and_keeps_its_constraints_and_indexes()
     {
         (await Node.DefineIndex(_c)).Is(201);
         (await Node.Put($"/v1/{_c}/_indexes/plain", """{"path":"m"}""")).Is(201);
@@ -216,7 +216,7 @@ public sealed class UniqueWriteTests(ConstraintNode fixture) : IClassFixture<Con
         (await Node.PutN(_c, "a", 2)).Is(201);
         (await Node.PutN(_c, "d0002", 2)).IsUniqueConflictWith("a");
         (await Node.Put($"/v1/{_c}/b", "{}")).IsProblem(422, "schema-violation");
-        (await Node.Get($"/v1/{_c}/_indexes/plain")).Is(404);
+        (await Node.Get($"/v1/{_c}/_indexes/plain")).Is(200);
     }
 
     [Fact]

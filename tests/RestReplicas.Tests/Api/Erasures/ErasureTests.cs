@@ -43,7 +43,7 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
         await cluster.Stop("n3");
         (await leader.Post($"/v1/{_c}/_erase", """{"where":{"author":"ann"},"preview":true}"""))
             .IsProblem(504, "unfinished").AssertDetailContains("n3 could not be searched");
-        var partial = (await leader.Post($"/v1/{_c}/_erase", Erasure)).IsProblem(504, "unfinished", "unknown");
+        var partial = (await leader.Post($"/v1/{_c}/_erase", Erasure)).IsProblem(409, "unfinished", "unknown");
         Assert.Equal("""["n3"]""", partial.Field("unsearched"));
         partial.AssertDetailContains("n3", "repeat the request");
         await (await cluster.Start("n3")).CatchesUpWith(leader);

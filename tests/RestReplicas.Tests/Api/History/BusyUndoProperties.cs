@@ -168,7 +168,7 @@ public sealed class BusyUndoProperties : FolderTest
         var url = $"/v1/things/_restore?.at={at.Text}{end}{filter}";
 
         var preview = (await _node.Send("POST", $"{url}&preview=true")).Is(200);
-        var undo = (await _node.Send("POST", url)).Is(200);
+        var undo = (await _node.Send("POST", url)).IsFinishedChange();
 
         var gap = GapAt(at);
         var named = SkippedIn(undo).ToList();

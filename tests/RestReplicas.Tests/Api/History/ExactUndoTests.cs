@@ -24,8 +24,8 @@ public sealed class ExactUndoTests
         var replayed = (await Patch()).Is(200);
         Assert.Equal((wrong["Replica-At"], wrong["Replica-Until"]), (replayed["Replica-At"], replayed["Replica-Until"]));
         Assert.Equal(
-            """{"restored":446,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Undo("rooms", wrong)).Is(200).Counts);
+            """{"restored":446,"skipped":1,"conflicts":0,"conflicting":[],"invalid":0,"incomplete":true,"next":null}""",
+            (await node.Undo("rooms", wrong)).IsIncomplete().Counts);
         Assert.Equal("""{"n":2},{"n":3},{"n":1}""", (await node.Get("/v1/rooms?limit=3")).JoinItemField("document"));
 
         Task<TestResponse> Patch() => node.Send("PATCH", "/v1/rooms?n=1", WebNode.Json("""{"n":0}"""u8.ToArray()), key);
@@ -74,7 +74,7 @@ public sealed class ExactUndoTests
         (await node.Send("DELETE", "/v1/carts/d0001")).Is(204);
         await cluster.AdvanceClocks(TimeSpan.FromHours(2));
 
-        var undo = (await node.UndoRequest("carts", wrong)).Is(200);
+        var undo = (await node.UndoRequest("carts", wrong)).IsIncomplete();
 
         Assert.Equal(("1", "1"), (undo.Field("restored"), undo.Field("skipped")));
         var at = $".at={wrong["Replica-At"]}";
@@ -122,8 +122,8 @@ public sealed class ExactUndoTests
         await cluster.AdvanceClocks(TimeSpan.FromHours(2));
 
         Assert.Equal(
-            """{"restored":0,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Undo("passes", renewal)).Is(200).Counts);
+            """{"restored":0,"skipped":1,"conflicts":0,"conflicting":[],"invalid":0,"incomplete":true,"next":null}""",
+            (await node.Undo("passes", renewal)).IsIncomplete().Counts);
         Assert.Equal("""{"n":2}""", (await node.Get("/v1/passes/a")).Is(200).Text);
     }
 
@@ -148,7 +148,7 @@ public sealed class ExactUndoTests
         (await node.Get($"/v1/accounts?.at={mistake}")).IsProblem(422, "no-restore-point");
         (await node.Get($"/v1/accounts?.at={refusal.Field("before")}")).Is(200);
         var until = (await node.Put("/v1/busy/last", "{}"))["Replica-Position"];
-        var undo = (await node.Send("POST", $"/v1/accounts/_restore?.at={mistake}&.until={until}&.id={account}")).Is(200);
+        var undo = (await node.Send("POST", $"/v1/accounts/_restore?.at={mistake}&.until={until}&.id={account}")).IsIncomplete();
 
         Assert.Equal(("0", account), (undo.Field("restored"), undo.SkippedIds));
         Assert.Equal("-1", (await node.Get($"/v1/accounts/{account}")).Field("n"));
@@ -166,8 +166,8 @@ public sealed class ExactUndoTests
 
         (await node.Get($"/v1/passes/a?.at={emptying["Replica-At"]}")).Is(200);
         Assert.Equal(
-            """{"restored":0,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Undo("passes", emptying)).Is(200).Counts);
+            """{"restored":0,"skipped":1,"conflicts":0,"conflicting":[],"invalid":0,"incomplete":true,"next":null}""",
+            (await node.Undo("passes", emptying)).IsIncomplete().Counts);
     }
 
     [Fact]

@@ -39,13 +39,13 @@ public sealed class HistoryHttpTests
         Assert.Equal((39, "39"), (preview.Json.GetProperty("items").GetArrayLength(), preview.Field("count")));
         var key = ("Idempotency-Key", "cure");
         Assert.Equal(
-            """{"restored":39,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            """{"restored":39,"skipped":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
             (await leader.Send("POST", restore, key)).Is(200).Counts);
         Assert.Equal(
-            """{"restored":39,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            """{"restored":39,"skipped":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
             (await leader.Send("POST", restore, key)).Is(200).Counts);
         Assert.Equal(
-            """{"restored":0,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            """{"restored":0,"skipped":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
             (await leader.Send("POST", restore)).Is(200).Counts);
         Assert.Equal("b07", (await leader.Send("POST", restore)).SkippedIds);
         Assert.Equal("new", (await leader.Get("/v1/bookings/b07")).Field("guest"));
@@ -70,8 +70,8 @@ public sealed class HistoryHttpTests
 
         var restore = $"/v1/rooms/_restore?.at={wrong["Replica-At"]}&.until={until:yyyy-MM-ddTHH:mm:ss.fffZ}";
         Assert.Equal(
-            """{"restored":18,"skipped":1,"changed":1,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
-            (await node.Send("POST", restore)).Is(200).Counts);
+            """{"restored":18,"skipped":1,"conflicts":0,"conflicting":[],"invalid":0,"incomplete":true,"next":null}""",
+            (await node.Send("POST", restore)).IsIncomplete().Counts);
         Assert.Equal(("33", "2"), ((await node.Get("/v1/rooms/b03")).Field("room"), (await node.Get("/v1/rooms/b02")).Field("room")));
         (await node.Get("/v1/rooms/b04")).IsProblem(404, "not-found");
 
@@ -103,6 +103,11 @@ public sealed class HistoryHttpTests
         string[] deleted = ["a", "b"];
         await CreateIndexes(deleted);
         var accident = (await node.Send("DELETE", "/v1/rooms?all=true")).Is(200);
+        foreach (var name in deleted)
+        {
+            (await node.Send("DELETE", $"/v1/rooms/_indexes/{name}")).Is(204);
+        }
+
         (await node.Put("/v1/rooms/kept", """{"new":true}""")).Is(201);
         await CreateIndexes(Enumerable.Range(0, IndexTable.MaxIndexes - freeIndexes).Select(i => $"new{i}"));
 
@@ -111,7 +116,7 @@ public sealed class HistoryHttpTests
         var first = await node.Send("POST", restore, headers);
         if (!hasKey)
         {
-            first.IsProblem(504, "unfinished", "unknown").AssertDetailContains($"index '{deleted[freeIndexes]}'", "16 indexes");
+            first.IsProblem(409, "unfinished", "unknown").AssertDetailContains($"index '{deleted[freeIndexes]}'", "16 indexes");
         }
 
         Assert.Equal($"{documents}", first.Field("restored"));
@@ -119,7 +124,8 @@ public sealed class HistoryHttpTests
         if (hasKey)
         {
             (await node.Send("DELETE", "/v1/rooms/kept")).Is(204);
-            Assert.Equal(first.Is(200).Counts, (await node.Send("POST", restore, headers)).Is(200).Counts);
+            var again = await node.Send("POST", restore, headers);
+            Assert.Equal(documents == 0 ? (409, null) : (200, $"{documents}"), (again.Status, again.Field("restored")));
             (await node.Get("/v1/rooms/kept")).Is(404);
         }
 
@@ -131,7 +137,7 @@ public sealed class HistoryHttpTests
         (await node.Send("DELETE", "/v1/rooms/_indexes/new0")).Is(204);
         (await node.Send("DELETE", "/v1/rooms/_indexes/new1")).Is(204);
         Assert.Equal(
-            """{"restored":0,"skipped":0,"changed":0,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
+            """{"restored":0,"skipped":0,"conflicts":0,"conflicting":[],"invalid":0,"next":null}""",
             (await node.Send("POST", rest, headers)).Is(200).Text);
         (await node.Get("/v1/rooms/_indexes/a")).Is(200);
         (await node.Get("/v1/rooms/_indexes/b")).Is(200);

@@ -27,7 +27,7 @@ internal static class HistoryRequests
         node.Send("POST", $"/v1/{collection}/_restore?.at={change["Replica-At"]}&.until={change["Replica-Until"]}", headers);
 
     public static Task<TestResponse> UndoRequest(this WebNode node, string collection, TestResponse change, string more = "") =>
-        node.Send("POST", $"/v1/{collection}/_restore?.request={change.Is(200)["Replica-Request"]}{more}");
+        node.Send("POST", $"/v1/{collection}/_restore?.request={change.IsFinishedChange()["Replica-Request"]}{more}");
 
     /// <summary>Returns a member of each item of a page, separated by commas; a dash where it is missing.</summary>
     public static string JoinItemField(this TestResponse page, string member) => string.Join(

@@ -117,7 +117,7 @@ public sealed class RequestUndoProperties
             var response = await _nodes[number % 2].Send(method, url + cursor, body is null ? null : WebNode.Content(body), headers);
             if (response.Status is not (429 or 502 or 503 or 504))
             {
-                Assert.True(response.Status < 300, response.Text);
+                Assert.True(response.Status < 300 || response.Field("type") == "incomplete", response.Text);
                 names.Add(response["Replica-Request"]);
                 cursor = response.Field("next") is { } next ? $"&cursor={next}" : null;
             }

@@ -26,7 +26,7 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
         Assert.Equal(first["Replica-Request"], second["Replica-Request"]);
 
         Assert.Equal("d0002,d0003", (await Node.UndoRequest(_c, second, "&preview=true")).JoinItemField("id"));
-        var undo = (await Node.UndoRequest(_c, second)).Is(200);
+        var undo = (await Node.UndoRequest(_c, second)).IsIncomplete();
 
         Assert.Equal(("2", "1"), (undo.Field("restored"), undo.Field("skipped")));
         Assert.Equal("20,10,0", await Numbers());
@@ -35,12 +35,12 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_continuation_that_was_sent_twice_is_undone_as_a_whole()
+    public async Task A_continuation_that_was_sent_twice_is_applied_once_and_undone_as_a_whole()
     {
         var first = await IncrementTwo(after: null);
         await IncrementTwo(first);
         await IncrementTwo(first);
-        Assert.Equal("1,1,2,2", await Numbers());
+        Assert.Equal("1,1,1,1", await Numbers());
 
         (await Node.UndoRequest(_c, first)).Is(200);
 

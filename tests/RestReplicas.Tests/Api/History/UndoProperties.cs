@@ -146,7 +146,7 @@ public sealed class UndoProperties
     {
         (string, string)[] headers = _actor is null ? [] : [("Replica-Actor", _actor)];
         var answer = await _node.Send(method, path, json is null ? null : WebNode.Json(Encoding.UTF8.GetBytes(json)), headers);
-        Assert.True(answer.Status < 300, answer.Text);
+        Assert.True(answer.Status < 300 || answer.Field("type") == "incomplete", answer.Text);
         return answer;
     }
 

@@ -1,6 +1,7 @@
 using Dapper;
 using Microsoft.Data.Sqlite;
 using RestReplicas.Tests.Api.Consistency;
+using RestReplicas.Tests.Api.Queries;
 
 namespace RestReplicas.Tests.Api.Limits;
 
@@ -36,7 +37,7 @@ public sealed class LargeResultTests : FolderTest
                     var (changed, cursor) = (0, "");
                     do
                     {
-                        var answer = (await node.Send("PATCH", $"/v1/c?n[gte]=0{cursor}", WebNode.Json(System.Text.Encoding.UTF8.GetBytes(patch)))).Is(200);
+                        var answer = (await node.Send("PATCH", $"/v1/c?n[gte]=0{cursor}", WebNode.Json(System.Text.Encoding.UTF8.GetBytes(patch)), QuerySteps.InParts)).Is(200);
                         changed += int.Parse(answer.Field("patched")!, CultureInfo.InvariantCulture) + int.Parse(answer.Field("unfit")!, CultureInfo.InvariantCulture);
                         cursor = answer.Field("next") is { } next ? $"&cursor={next}" : "";
                     }

@@ -44,7 +44,7 @@ public class CounterTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
         for (var time = 0; time < 2; time++)
         {
             var ofBatch = (await Node.Post("/v1/_batch", batch, ("Idempotency-Key", "batch"), WantsResult)).Is(200);
-            var ofFilter = (await Node.Patch("/v1/several?k=1", PlusOne, ("Idempotency-Key", "filter"))).Is(200);
+            var ofFilter = (await Node.Patch("/v1/several?k=1", PlusOne, ("Idempotency-Key", "filter"))).IsIncomplete();
             Assert.Equal("""{"k":1,"n":1.5}""", ofBatch.Json.GetProperty("results")[0].GetProperty("document").GetRawText());
             Assert.Equal(("1", "1"), (ofFilter.Field("patched"), ofFilter.Field("unfit")));
         }

@@ -87,7 +87,7 @@ internal sealed partial class ResponseRecorder(Route route, RouteExample example
         {
             null => null,
             "application/json" or "application/problem+json" =>
-                JsonLayout.Format(RetiredFields.RemoveFrom(await response.Content.ReadAsStringAsync(Cancelled))),
+                JsonLayout.Format(await response.Content.ReadAsStringAsync(Cancelled)),
             "text/event-stream" => await ReadFirstEvent(response.Content),
             "text/plain" => SelectMetrics(await response.Content.ReadAsStringAsync(Cancelled)),
             _ => "…",

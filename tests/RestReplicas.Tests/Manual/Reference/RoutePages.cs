@@ -18,7 +18,7 @@ internal sealed partial class RoutePages(List<Route> routes, JsonNode api, Dicti
     {
         ["deleteDocuments"] = ["deleted"],
         ["patchDocuments"] = ["patched", "unfit", "unfitDocuments"],
-        ["restoreDocuments"] = ["restored", "skipped", "changed", "conflicts", "conflicting", "invalid"],
+        ["restoreDocuments"] = ["restored", "skipped", "conflicts", "conflicting", "invalid", "incomplete"],
     };
 
     private readonly FirstMentions _mentions = new();

@@ -15,6 +15,9 @@ public static class Cursor
     /// <summary>The same format, for a position with <see cref="QueryPosition.HasShortOffsets"/>.</summary>
     private const byte FormatWithShortOffsets = 3;
 
+    /// <summary>The format in which a <see cref="QueryPosition.Record"/> follows the id.</summary>
+    private const byte FormatWithRecord = 4;
+
     private const int ChecksumLength = 8;
 
     private const int MaxLength = 4096;
@@ -23,7 +26,12 @@ public static class Cursor
     public static string After(QueryPosition position, ReadOnlySpan<byte> queryKey)
     {
         var packed = new ByteWriter(256);
-        packed.Byte(position.HasShortOffsets ? FormatWithShortOffsets : Format);
+        packed.Byte(position switch
+        {
+            { Record: not null } => FormatWithRecord,
+            { HasShortOffsets: true } => FormatWithShortOffsets,
+            _ => Format,
+        });
         packed.Int(position.Keys.Count);
         foreach (var key in position.Keys)
         {
@@ -31,7 +39,11 @@ public static class Cursor
         }
 
         packed.Text(position.Id);
-        if (position.FirstStep is { } firstStep)
+        if (position.Record is { } record)
+        {
+            BulkCodec.Write(packed, record);
+        }
+        else if (position.FirstStep is { } firstStep)
         {
             packed.Position(firstStep);
         }
@@ -71,7 +83,7 @@ public static class Cursor
     private static QueryPosition? ReadPosition(ByteReader packed)
     {
         var format = packed.Byte();
-        if (format is not (Format or FormatWithShortOffsets))
+        if (format is not (Format or FormatWithShortOffsets or FormatWithRecord))
         {
             return null;
         }
@@ -83,9 +95,10 @@ public static class Cursor
         }
 
         var id = packed.Text();
+        var record = format == FormatWithRecord ? BulkCodec.ReadMark(packed) : null;
         Position? firstStep = packed.AtEnd ? null : packed.Position();
         return keys.All(key => key.Length is > 0 and <= ValueKey.MaxLength) && NameRules.CheckId(id) is null
-            ? new(keys, id) { HasShortOffsets = format == FormatWithShortOffsets, FirstStep = firstStep }
+            ? new(keys, id) { HasShortOffsets = format == FormatWithShortOffsets, FirstStep = firstStep, Record = record }
             : null;
     }
 

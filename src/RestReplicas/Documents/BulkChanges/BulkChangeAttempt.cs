@@ -1,0 +1,198 @@
+using RestReplicas.Common;
+using RestReplicas.Model.Json;
+using RestReplicas.Replication;
+using RestReplicas.Replication.Pending;
+
+namespace RestReplicas.Documents.BulkChanges;
+
+/// <summary>One attempt of a request on one leader. Its private methods return null on success, and otherwise what has stopped them.</summary>
+internal sealed class BulkChangeAttempt(
+    INodeView node, DocumentWriter writer, WriteAttempt attempt, BulkChangeProgress progress, StepLedger ledger, StepPrefetcher steps)
+{
+    /// <summary>Whether this attempt has passed a document, even without changing it.</summary>
+    private bool _hasMoved;
+
+    private bool _hasWrittenFinalChange;
+
+    /// <summary>Whether the change's latest step is this attempt's, so that its result tells whether the step has its acks.</summary>
+    private bool _hasAcks;
+
+    public async ValueTask<WriteResult> Run(DocumentOptions limits, MemoryReserver reserve)
+    {
+        var obstacle = await ledger.CatchUp(attempt) ?? await WriteSteps(limits, reserve);
+        if (obstacle is not null && !EndsAsPart(obstacle))
+        {
+            return Conclude(obstacle);
+        }
+
+        progress.Obstacle = obstacle;
+        var failure = await WriteLastChange() ?? (obstacle is null ? await WaitForAcks() : null);
+        return Conclude(failure ?? progress.LatestResult ?? WriteResult.NothingWritten(node.Status.Applied));
+    }
+
+    private static Outcome? OutcomeOf(WriteResult result) => result switch
+    {
+        WriteResult.Applied applied => applied.Outcome,
+        WriteResult.AcksIncomplete committed => committed.Outcome,
+        _ => null,
+    };
+
+    /// <summary>
+    /// A refusal says that nothing was changed. So a request that has come somewhere ends as a part instead, and the request that continues
+    /// it gets the refusal.
+    /// </summary>
+    private bool EndsAsPart(WriteResult obstacle)
+    {
+        var hasChanged = progress.Counts.Changed > 0 || _hasWrittenFinalChange;
+        if (obstacle is WriteResult.NotLeader or WriteResult.Lost)
+        {
+            return hasChanged && !ledger.IsResumable; // otherwise the next leader gets the request
+        }
+
+        if (progress.FailedFinalChange is not null)
+        {
+            return hasChanged;
+        }
+
+        var isRefusal = obstacle is WriteResult.Refused or WriteResult.Applied { Outcome: Outcome.Stale };
+        return isRefusal && (hasChanged || (_hasMoved && obstacle is not DocumentRefusal.Unclear));
+    }
+
+    /// <summary>A replay that comes this far is of an attempt without a record, whose outcome the request must not report as its own.</summary>
+    private WriteResult Conclude(WriteResult result)
+    {
+        if (OutcomeOf(result) is not Outcome.Replayed replay)
+        {
+            return result;
+        }
+
+        var isStep = replay.First is Outcome.Done done && done.Results.Any(each => each != ChangeResult.Checked);
+        progress.MarkUnknownAttempt(isStep ? replay.At : null);
+        return WriteResult.NothingWritten(node.Status.Applied);
+    }
+
+    private async ValueTask<WriteResult?> WriteSteps(DocumentOptions limits, MemoryReserver reserve)
+    {
+        var lastStart = Deadline.After(attempt.Deadline.Remaining * 3 / 4); // leaves time for the last step and for the response
+        var bounds = new StepBounds(progress.Position, progress.Missing, WorkBudget.OfBytes(limits.MaxPatchWork), attempt.Deadline)
+        {
+            Search = progress.Search,
+        };
+        while (!progress.IsFinished && progress.Missing > 0)
+        {
+            attempt.Caller.Revoked.ThrowIfCancellationRequested();
+            bounds = bounds with { After = progress.Position, MaxDocuments = progress.Missing, IsFirst = progress.Name is null };
+            var failure = await WriteStep(bounds, reserve);
+            if (failure is not null && IsOvertaken(failure))
+            {
+                _hasAcks = false;
+                failure = await ledger.CatchUp(attempt);
+            }
+
+            if (failure is not null || lastStart.IsOver)
+            {
+                return failure;
+            }
+        }
+
+        return null;
+    }
+
+    private bool IsOvertaken(WriteResult failure) =>
+        failure is DocumentRefusal.Overtaken || (OutcomeOf(failure) is Outcome.Replayed && ledger.TryContinueAfterReplay());
+
+    private async ValueTask<WriteResult?> WriteStep(StepBounds bounds, MemoryReserver reserve)
+    {
+        var write = new StepWrite(node, steps, ledger, progress, bounds);
+        var ofStep = attempt with
+        {
+            Caller = attempt.Caller with { Client = attempt.Caller.Client.ForSteps() },
+            Key = ledger.NextKey,
+            Kind = CommandKind.BulkChange,
+            FirstStep = progress.Name?.First,
+        };
+        var result = await writer.PreferEarlierOutcome(ofStep, await writer.ComputeAndWrite(ofStep, write, reserve));
+        if (OutcomeOf(result) is not Outcome.Done)
+        {
+            return result;
+        }
+
+        var (step, next, finalChanges) = write.Computed!;
+        var entry = (result as WriteResult.Applied)?.Position ?? ((WriteResult.AcksIncomplete)result).Position;
+        if (step.Changed > 0)
+        {
+            MarkWritten(entry, next, result);
+            _hasAcks = true;
+        }
+        else if (await WriteProgress(next) is { } failure)
+        {
+            return failure;
+        }
+
+        _hasMoved |= step.End.Id != bounds.After.Id;
+        progress.Add(step, entry);
+        if (result is WriteResult.AcksIncomplete)
+        {
+            return result;
+        }
+
+        return finalChanges is [] ? null : await Finish(finalChanges);
+    }
+
+    private async ValueTask<WriteResult?> Finish(IReadOnlyList<Change> finalChanges)
+    {
+        foreach (var change in finalChanges)
+        {
+            var result = await WriteAlone(change, key: null);
+            if (OutcomeOf(result) is not Outcome.Done)
+            {
+                progress.FailedFinalChange = change;
+                return result;
+            }
+
+            _hasWrittenFinalChange = true;
+        }
+
+        return await WriteProgress(progress.Total with { IsFinished = true });
+    }
+
+    /// <summary>Advances the change without changing a document.</summary>
+    private async ValueTask<WriteResult?> WriteProgress(BulkProgress next)
+    {
+        if (ledger.AdvanceTo(next) is not { } advance)
+        {
+            progress.AdvanceTo(next, result: null);
+            return null;
+        }
+
+        var result = await WriteAlone(advance, ledger.NextKey);
+        if (result is not WriteResult.Applied { Outcome: Outcome.Done } applied)
+        {
+            return OutcomeOf(result) is Outcome.Stale ? new DocumentRefusal.Overtaken() : result;
+        }
+
+        MarkWritten(applied.Position, next, applied);
+        return null;
+    }
+
+    private async ValueTask<WriteResult?> WriteLastChange()
+    {
+        var result = ledger.LastChange() is { } change ? await WriteAlone(change, ledger.NextKey) : null;
+        return result is WriteResult.Applied { Outcome: Outcome.NotFound } ? null : result;
+    }
+
+    /// <summary>With <c>acks=all</c>, waits for the steps of other attempts: a voter that has a later entry has those, too.</summary>
+    private async ValueTask<WriteResult?> WaitForAcks() => attempt.Acks == Acks.All && progress.Counts.Changed > 0 && !_hasAcks
+        ? await writer.Write(attempt with { Key = null }, [CommandProposer.CheckOfNothing])
+        : null;
+
+    private void MarkWritten(Position entry, BulkProgress next, WriteResult result)
+    {
+        ledger.MarkWritten(entry, next);
+        progress.AdvanceTo(next, result);
+        steps.Written.Record(entry);
+    }
+
+    private ValueTask<WriteResult> WriteAlone(Change change, IdempotencyKey? key) =>
+        writer.Write(attempt.WithoutDocuments() with { Key = key }, [change]);
+}

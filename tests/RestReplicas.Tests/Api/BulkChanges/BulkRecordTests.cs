@@ -1,0 +1,159 @@
+using RestReplicas.Tests.Api.Constraints;
+using RestReplicas.Tests.Api.History;
+
+namespace RestReplicas.Tests.Api.BulkChanges;
+
+/// <summary>How keys and cursors lead to the record of a bulk change.</summary>
+public sealed class BulkRecordTests(ConstraintNode fixture) : IClassFixture<ConstraintNode>, IAsyncLifetime
+{
+    private readonly string _c = $"c{Guid.NewGuid():N}";
+
+    private WebNode Node => fixture.Node;
+
+    private (string, string) Key => ("Idempotency-Key", _c);
+
+    public async ValueTask InitializeAsync() => await Node.Fill(_c, 5, """{"n":0}""");
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    [Fact]
+    public async Task A_change_of_one_step_is_one_entry_and_its_repeat_is_none()
+    {
+        var before = (await Node.LogEndWhenIdle()).Index;
+
+        var first = (await Node.Increment(_c, "", Key)).Is(200);
+        var again = (await Node.Increment(_c, "", Key)).Is(200);
+
+        Assert.Equal(before + 1, (await Node.LogEndWhenIdle()).Index);
+        string[] headers = ["Replica-At", "Replica-Until", "Replica-Request", "Replica-Position"];
+        Assert.Equal([first.Text, .. headers.Select(name => first[name])], [again.Text, .. headers.Select(name => again[name])]);
+    }
+
+    [Fact]
+    public async Task The_counts_and_the_limit_run_from_the_cursor()
+    {
+        var first = await Node.Increment(_c, "&limit=1");
+        var second = await Node.Increment(_c, $"&limit=2&cursor={first.Field("next")}");
+
+        var repeated = await Node.Increment(_c, $"&limit=2&cursor={first.Field("next")}");
+        var further = await Node.Increment(_c, $"&limit=3&cursor={first.Field("next")}");
+        var rest = await Node.Increment(_c, $"&cursor={second.Field("next")}");
+
+        Assert.Equal((second.Text, second["Replica-At"], "true"), (repeated.Text, repeated["Replica-At"], repeated["Idempotency-Replayed"]));
+        Assert.Equal(("3", "2", null), (further.Field("patched"), rest.Field("patched"), rest.Field("next")));
+        Assert.Equal("1 1 1 1 1", await Node.Increments(_c));
+    }
+
+    [Fact]
+    public async Task A_key_counts_the_parts_that_a_cursor_has_added_without_it()
+    {
+        var first = await Node.Increment(_c, "&limit=2", Key);
+        (await Node.Increment(_c, $"&cursor={first.Field("next")}")).Is(200);
+
+        Assert.Equal("""{"patched":5,"unfit":0,"next":null}""", (await Node.Increment(_c, "", Key)).Text);
+        Assert.Equal("1 1 1 1 1", await Node.Increments(_c));
+    }
+
+    [Theory]
+    [InlineData("n=0", 5)]
+    [InlineData("n=7", 0)]
+    public async Task The_repeat_of_a_finished_deletion_spares_new_matches(string filter, int deleted)
+    {
+        (await Node.Delete($"/v1/{_c}?{filter}", Key)).Is(200);
+        (await Node.PutN(_c, "new", filter[2..])).Is(201);
+
+        Assert.Equal($"{deleted}", (await Node.Delete($"/v1/{_c}?{filter}", Key)).Is(200).Field("deleted"));
+        (await Node.Get($"/v1/{_c}/new")).Is(200);
+    }
+
+    [Fact]
+    public async Task A_key_serves_only_one_request_whether_it_is_a_bulk_change_or_a_single_write()
+    {
+        var ofPut = ("Idempotency-Key", $"{_c}-put");
+        (await Node.PutN(_c, "d0000", 0, ofPut)).Is(200);
+        (await Node.Increment(_c, "", Key)).Is(200);
+
+        (await Node.Increment(_c, "", ofPut)).IsProblem(422, "idempotency-mismatch");
+        (await Node.PutN(_c, "d0000", 9, Key)).IsProblem(422, "idempotency-mismatch");
+        (await Node.Delete($"/v1/{_c}?n[gte]=0", Key)).IsProblem(422, "idempotency-mismatch");
+
+        Assert.Equal("1 1 1 1 1", await Node.Increments(_c));
+    }
+
+    [Fact]
+    public async Task The_cursor_of_a_patch_continues_no_deletion()
+    {
+        var cursor = (await Node.Increment(_c, "&limit=1")).Field("next");
+
+        (await Node.Delete($"/v1/{_c}?n[gte]=0&cursor={cursor}")).IsProblem(400, "invalid-request").AssertDetailContains("another kind");
+
+        Assert.Equal("1 0 0 0 0", await Node.Increments(_c));
+    }
+
+    [Fact]
+    public async Task A_record_lasts_24_hours_from_its_last_step()
+    {
+        await using var cluster = await HistoryRequests.StartCluster(1);
+        var node = await cluster.Leader();
+        await node.Fill(_c, 5, """{"n":0}""");
+        var first = await node.Increment(_c, "&limit=1", Key);
+        await cluster.AdvanceClocks(TimeSpan.FromHours(23));
+        var second = (await node.Increment(_c, $"&limit=1&cursor={first.Field("next")}")).Is(200);
+        await cluster.AdvanceClocks(TimeSpan.FromHours(23));
+        Assert.Equal("2", (await node.Increment(_c, "&limit=2", Key)).Field("patched"));
+
+        await cluster.AdvanceClocks(TimeSpan.FromHours(1));
+
+        (await node.Increment(_c, $"&cursor={second.Field("next")}")).IsProblem(410, "cursor-expired").AssertDetailContains("24 hours");
+        Assert.Equal("1 1 0 0 0", await node.Increments(_c));
+    }
+
+    [Fact]
+    public async Task A_patch_that_leaves_out_documents_is_no_success_unless_parts_are_accepted()
+    {
+        (await Node.PutN(_c, "d0001", "[0]")).Is(200); // a filter looks into the array, but $inc does not
+
+        var first = (await Node.Increment(_c, "", Key)).IsProblem(409, "incomplete", "committed");
+        var again = (await Node.Increment(_c, "", Key)).IsIncomplete();
+        var accepted = (await Node.Increment(_c, "", Key, ("Prefer", "partial"))).Is(200);
+
+        Assert.All([first, again, accepted], each => Assert.Equal("""{"patched":4,"unfit":1,"next":null}""", each.Counts));
+        Assert.Contains("d0001", first.Field("unfitDocuments"), StringComparison.Ordinal);
+        Assert.Equal("4", (await Node.UndoRequest(_c, first)).Is(200).Field("restored"));
+    }
+
+    [Fact]
+    public async Task A_restore_of_deleted_documents_is_complete_although_others_were_changed_but_an_undo_is_not()
+    {
+        var mistake = (await Node.Increment(_c, "")).Is(200);
+        (await Node.PutN(_c, "d0001", 7)).Is(200);
+        (await Node.Delete($"/v1/{_c}/d0002")).Is(204);
+
+        var restore = (await Node.Restore(_c, mistake)).Is(200);
+        var undo = (await Node.UndoRequest(_c, mistake)).IsIncomplete();
+
+        Assert.Equal(("1", "4", null), (restore.Field("restored"), restore.Field("skipped"), restore.Field("incomplete")));
+        Assert.Equal(("3", "d0001", "True"), (undo.Field("restored"), undo.SkippedIds, undo.Field("incomplete")));
+    }
+
+    [Theory]
+    [InlineData(null, 409)]
+    [InlineData("relay", 409)]
+    [InlineData("own", 504)]
+    public async Task An_unfinished_change_invites_a_retry_only_with_the_callers_key(string? key, int status)
+    {
+        await using var cluster = await HistoryRequests.StartCluster(3);
+        var leader = await cluster.Leader();
+        await leader.Fill(_c, 300, """{"n":0}""");
+        await cluster.Stop((await cluster.Follower()).Name);
+        var value = key == "relay" ? IdempotencyKey.ForRelay(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) : key;
+        (string, string)[] headers = value is null ? [] : [("Idempotency-Key", value)];
+
+        var unfinished = await Eventually.NotNull(
+            async () => await leader.Increment(_c, "&acks=all&timeout=1000", headers) is { Status: not 429 } response ? response : null,
+            () => "the first step never began");
+
+        Assert.Equal((status, "unknown"), (unfinished.Status, unfinished.Field("outcome")));
+        Assert.NotNull(unfinished["Replica-Request"]);
+    }
+}
