@@ -42,6 +42,14 @@ git restore --source "$released" --worktree $project ":!$project/"{Program,Assem
 # The public types are all in RestReplicas.Client, so a file that imports a namespace below it tests internals.
 git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $project | cut -d: -f2 | xargs rm --verbose
 # The steps of the upgrade notes go here, as edits of the files in $project.
+sed -i '/Unfit: 2/s/accounts\.Query()/accounts.AllowIncomplete().Query()/' $project/DotNet/Queries/OlderPatchTests.cs
+sed -i '/Unfit: 1/s/accounts\.Query()/accounts.AllowIncomplete().Query()/' $project/DotNet/Updates/TypedUpdateTests.cs
+sed -i 's/counters\.RestoreAsync(/counters.AllowIncomplete().RestoreAsync(/' $project/DotNet/MetadataAndConstraintTests.cs
+sed -i 's/patchWhere({ room: 1 }, patch)/patchWhere({ room: 1 }, patch, { allowIncomplete: true })/' \
+    $project/javascript/cluster/writes.test.mjs
+sed -i '/unfit: 1 })/s/{ all: true,/& allowIncomplete: true,/' $project/javascript/stubbed/where.test.mjs
+sed -i 's/{ until }), { restored: 0, skipped: 0,/{ until, allowIncomplete: true }), { restored: 0, skipped: 0, incomplete: true,/' \
+    $project/javascript/cluster/definitions.test.mjs
 while IFS='|' read -r file test reason; do
     echo "Left out: $test. ${reason:?An exception needs its reason}"
     leave_out "$file" "$test"
