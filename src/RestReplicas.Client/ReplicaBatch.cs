@@ -120,7 +120,9 @@ public sealed partial class ReplicaBatch
     }
 
     /// <summary>Sends the batch. Returns its position, which is the version of every document that it stored.</summary>
-    /// <param name="idempotencyKey">With the same key, the same batch is applied only once within 24 hours. Null to generate one.</param>
+    /// <param name="idempotencyKey">
+    /// With the same key, the same batch is applied only once while the cluster remembers the key. Null to generate one.
+    /// </param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<string> ExecuteAsync(string? idempotencyKey = null, CancellationToken cancellationToken = default)
     {

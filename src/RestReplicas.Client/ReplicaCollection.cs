@@ -10,8 +10,8 @@ namespace RestReplicas.Client;
 /// <remarks>
 /// Common parameters: with <c>ifVersion</c>, a write happens only if the document still has that version; otherwise it fails with a
 /// <see cref="ReplicaStoreException"/> of <see cref="HttpStatusCode.PreconditionFailed"/>. With the same <c>idempotencyKey</c>, the same
-/// call is applied only once within 24 hours, even after a restart of this program; without a key, this holds only for the call and its own
-/// retries.
+/// call is applied only once while the cluster remembers the key, even after a restart of this program; without a key, this holds only for
+/// the call and its own retries.
 /// </remarks>
 [SuppressMessage("Naming", "CA1711", Justification = "Collection is the store's own term.")]
 public sealed partial class ReplicaCollection<T>

@@ -57,7 +57,7 @@ export interface FeedOptions {
 export interface ChangeOptions extends CallOptions {
   /** The user for whom the program writes. The actor is stored in updatedBy, after the key's name and a slash. */
   actor?: string;
-  /** With the same key, the same call is applied only once within 24 hours, even after a restart of this program. */
+  /** With the same key, the same call is applied only once while the cluster remembers the key, even after a restart. */
   idempotencyKey?: string;
   /** 'all': every voter has the write on disk before the call returns. */
   acks?: 'majority' | 'all';
