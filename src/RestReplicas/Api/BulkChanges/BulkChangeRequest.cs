@@ -41,7 +41,8 @@ public sealed record BulkChangeRequest(
         var response = await coordinator.Execute(context, this);
         if (response is Problem { Status: StatusCodes.Status504GatewayTimeout, Outcome: Problems.Outcomes.Unknown } unknown)
         {
-            response = ExplainUnknownStep(unknown);
+            // Only a cursor that leads to the record holds whatever becomes of the step. Another would skip its documents, or repeat them.
+            response = Progress is { Record: { } record, IsFinished: false } ? OfferCursor(unknown, record) : ExplainUnknownStep(unknown);
         }
 
         return UnkeyedChanges.DiscourageRepeat(response, context.Request);
@@ -95,18 +96,14 @@ public sealed record BulkChangeRequest(
         };
     }
 
-    /// <summary>
-    /// A cursor that leads to the record holds whatever becomes of the step. Any other would skip the step's documents, or change them
-    /// twice.
-    /// </summary>
-    private IResult ExplainUnknownStep(Problem unknown)
+    private WriteResponse OfferCursor(Problem unknown, RecordVersion record)
     {
-        if (Progress is { Record: { } record, IsFinished: false })
-        {
-            var why = "It is not known whether a further step has happened. The request that continues this one counts it.";
-            return Respond(record.Advanced).FailWith(Unfinished(why) with { Position = unknown.Position });
-        }
+        const string Why = "It is not known whether a further step has happened. The request that continues this one counts it.";
+        return Respond(record.Advanced).FailWith(Unfinished(Why) with { Position = unknown.Position });
+    }
 
+    private Problem ExplainUnknownStep(Problem unknown)
+    {
         var name = Progress.Name ?? (unknown.Position is { } step ? RequestName.OfSteps(step) : null);
         var problem = BulkChangeProblems.UnknownStep(name, hasKey: Conditions.Key is { Hash.IsRelays: false });
         return problem with { Position = unknown.Position, Header = name is null ? null : (ReplicaHeaders.Request, name.ToString()) };

@@ -107,7 +107,8 @@ internal static class SharedDocs
         },
         new(IdempotencyKeyHeader.Name,
         "header",
-        "Makes retries safe while the key is remembered: they return the first outcome. 1 to 255 visible ASCII characters, optionally in quotes.",
+        "Makes retries safe while the key is remembered: they return the first outcome. "
+        + "1 to 255 visible ASCII characters, optionally in quotes.",
             "8e03978e-40d5-43dd-bc93-6894a57f9324")
         {
             Pattern = "^(\"[!#-~]{1,255}\"|[!#-~][!-~]{0,254})$",

@@ -5,7 +5,7 @@ using RestReplicas.Replication.Pending;
 
 namespace RestReplicas.Documents.BulkChanges;
 
-/// <summary>One attempt of a request on one leader. Its private methods return null on success, and otherwise what has stopped them.</summary>
+/// <summary>One attempt of a request on one leader. The methods that write return null, or the result that ends the attempt.</summary>
 internal sealed class BulkChangeAttempt(
     INodeView node, DocumentWriter writer, WriteAttempt attempt, BulkChangeProgress progress, StepLedger ledger, StepPrefetcher steps)
 {
@@ -58,7 +58,7 @@ internal sealed class BulkChangeAttempt(
         return isRefusal && (hasChanged || (_hasMoved && obstacle is not DocumentRefusal.Unclear));
     }
 
-    /// <summary>A replay that comes this far is of an attempt without a record, whose outcome the request must not report as its own.</summary>
+    /// <summary>A replay that comes this far is of an attempt without a record. The request must not report it as its own success.</summary>
     private WriteResult Conclude(WriteResult result)
     {
         if (OutcomeOf(result) is not Outcome.Replayed replay)

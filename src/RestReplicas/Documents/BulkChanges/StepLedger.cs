@@ -26,6 +26,6 @@ internal abstract class StepLedger
     /// <summary>Notes that <see cref="NextKey"/> was stored already. Returns whether it is known how far that attempt has come.</summary>
     public abstract bool TryContinueAfterReplay();
 
-    /// <summary>Returns the change that must be stored under <see cref="NextKey"/> before the attempt ends; null if there is none.</summary>
+    /// <summary>Returns the change that must be stored under <see cref="NextKey"/> before the attempt ends; null if none.</summary>
     public virtual Change? LastChange() => null;
 }

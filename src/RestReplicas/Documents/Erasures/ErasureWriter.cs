@@ -102,7 +102,8 @@ public sealed class ErasureWriter(Node node, DocumentWriter writer, DocumentRead
         return null;
     }
 
-    private async ValueTask<WriteResult?> WriteStep(WriteAttempt attempt, Erasure erasure, RecordLink? link, string[] ids, BulkProgress next)
+    private async ValueTask<WriteResult?> WriteStep(
+        WriteAttempt attempt, Erasure erasure, RecordLink? link, string[] ids, BulkProgress next)
     {
         if (next.IsFinished)
         {

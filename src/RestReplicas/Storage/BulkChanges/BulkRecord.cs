@@ -7,7 +7,8 @@ namespace RestReplicas.Storage.BulkChanges;
 /// <summary>A row of the table <c>bulk_changes</c>: the replicated record of one bulk change (PROTOCOL.md, Bulk changes).</summary>
 /// <param name="Key">The idempotency key that leads to the record; null if only cursors do.</param>
 /// <param name="UpdatedAt">The timestamp of the entry that advanced the record last, in Unix milliseconds.</param>
-public sealed record BulkRecord(string Collection, BulkKind Kind, KeyHash? Key, RecordVersion Version, long UpdatedAt, BulkProgress Progress)
+public sealed record BulkRecord(
+    string Collection, BulkKind Kind, KeyHash? Key, RecordVersion Version, long UpdatedAt, BulkProgress Progress)
 {
     internal const string Query = "SELECT number, idx, key, hash, record FROM bulk_changes";
 

@@ -39,7 +39,8 @@ public sealed class BulkRecordTests(ConstraintNode fixture) : IClassFixture<Cons
         var further = await Node.Increment(_c, $"&limit=3&cursor={first.Field("next")}");
         var rest = await Node.Increment(_c, $"&cursor={second.Field("next")}");
 
-        Assert.Equal((second.Text, second["Replica-At"], "true"), (repeated.Text, repeated["Replica-At"], repeated["Idempotency-Replayed"]));
+        Assert.Equal((second.Text, second["Replica-At"]), (repeated.Text, repeated["Replica-At"]));
+        Assert.Equal((null, "true"), (second["Idempotency-Replayed"], repeated["Idempotency-Replayed"]));
         Assert.Equal(("3", "2", null), (further.Field("patched"), rest.Field("patched"), rest.Field("next")));
         Assert.Equal("1 1 1 1 1", await Node.Increments(_c));
     }

@@ -164,7 +164,8 @@ public sealed class FormatTests : FolderTest
         var again = await node.Post("/v1/counters/_patch?timeout=50000", change.Body, ("Idempotency-Key", change.Key));
 
         again.IsProblem(504, "outcome-unknown", "unknown").AssertDetailContains($"_restore?.request={again["Replica-Request"]}");
-        Assert.Equal(change.Patched, (await node.Get("/v1/counters?n[gt]=0&limit=1000")).Is(200).Json.GetProperty("items").GetArrayLength());
+        var patched = (await node.Get("/v1/counters?n[gt]=0&limit=1000")).Is(200).Json.GetProperty("items");
+        Assert.Equal(change.Patched, patched.GetArrayLength());
         Assert.Equal("", (await node.Get("/v1/counters?n[gt]=1")).Is(200).JoinItemField("id"));
     }
 

@@ -225,6 +225,7 @@ public sealed class ExactlyOnceProperties
     {
         var page = await (await _cluster.Leader()).Get($"/v1/{_c}?limit=1000&consistency=linearizable");
         Assert.Null(page.Field("next"));
-        return page.PageItems().ToDictionary(item => $"{item.GetProperty("id")}", item => JsonNode.Parse($"{item.GetProperty("document")}")!);
+        return page.PageItems()
+            .ToDictionary(item => $"{item.GetProperty("id")}", item => JsonNode.Parse($"{item.GetProperty("document")}")!);
     }
 }

@@ -30,7 +30,7 @@ internal sealed class UnreliableCaller(WebCluster cluster, Dice dice, Continuati
 
     public bool TakesLimit { get; init; } = true;
 
-    /// <summary>Whether a request without a cursor may have had an effect that no response which the caller has counted shows.</summary>
+    /// <summary>Whether the caller has discarded the response of a request without a cursor that may have finished the change.</summary>
     public bool HasLostBeginning { get; private set; }
 
     /// <summary>The response that has ended the change.</summary>
@@ -38,7 +38,7 @@ internal sealed class UnreliableCaller(WebCluster cluster, Dice dice, Continuati
 
     public int Total(string count) => _totals.GetValueOrDefault(count);
 
-    /// <summary>Returns false if the change cannot be continued, because it has no key, and its first step has an unknown outcome.</summary>
+    /// <summary>Returns false if the change cannot be continued, because it has no key, and its first step is uncertain.</summary>
     public async Task<bool> Run()
     {
         _totals.Clear();
@@ -88,8 +88,11 @@ internal sealed class UnreliableCaller(WebCluster cluster, Dice dice, Continuati
         }
     }
 
-    private void NoteDiscarded(TestResponse response, string? cursor) =>
-        HasLostBeginning |= cursor is null && response.Field("outcome") != "none" && (response.Status != 200 || response.Field("next") is null);
+    private void NoteDiscarded(TestResponse response, string? cursor)
+    {
+        var mayHaveFinished = response.Status == 200 ? response.Field("next") is null : response.Field("outcome") != "none";
+        HasLostBeginning |= cursor is null && mayHaveFinished;
+    }
 
     private async Task<TestResponse> SendUnreliably(string? cursor, bool isRepeatable)
     {
