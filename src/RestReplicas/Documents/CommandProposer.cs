@@ -62,21 +62,27 @@ public sealed class CommandProposer(Node node, Scheduler scheduler, DocumentRead
 
     /// <summary>
     /// Replaces a refusal that depends on the present state, and that clients do not retry, by the outcome of an earlier request with the
-    /// same key. Proposes a no-op with that key, to fetch the stored outcome.
+    /// same key.
     /// </summary>
     internal async ValueTask<WriteResult> PreferEarlierOutcome(WriteAttempt attempt, WriteResult result)
     {
         var isFinal = result
             is DocumentRefusal.SearchStopped or DocumentRefusal.Unclear or DocumentRefusal.NotReady or DocumentRefusal.OperationRefused
             or DocumentRefusal.TooMuchWork;
-        if (!isFinal || attempt.Key is not { } key || !node.Knows(key))
+        return isFinal ? await FindEarlierOutcome(attempt) ?? result : result;
+    }
+
+    /// <summary>Proposes a no-op with the attempt's key, to fetch the stored outcome. Returns null if the key is not stored.</summary>
+    internal async ValueTask<WriteResult?> FindEarlierOutcome(WriteAttempt attempt)
+    {
+        if (attempt.Key is not { } key || !node.Knows(key))
         {
-            return result;
+            return null;
         }
 
         var earlier = await Propose(attempt, [CheckOfNothing with { Condition = new Condition.Unchanged(default(Position)) }]);
         return earlier is WriteResult.Applied { Outcome: Outcome.Stale } or WriteResult.AcksIncomplete { Outcome: Outcome.Stale }
-            ? result
+            ? null
             : earlier;
     }
 

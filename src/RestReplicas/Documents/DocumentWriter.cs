@@ -44,4 +44,7 @@ public sealed class DocumentWriter(
     /// <inheritdoc cref="CommandProposer.PreferEarlierOutcome"/>
     internal ValueTask<WriteResult> PreferEarlierOutcome(WriteAttempt attempt, WriteResult result) =>
         proposer.PreferEarlierOutcome(attempt, result);
+
+    /// <inheritdoc cref="CommandProposer.FindEarlierOutcome"/>
+    internal ValueTask<WriteResult?> FindEarlierOutcome(WriteAttempt attempt) => proposer.FindEarlierOutcome(attempt);
 }

@@ -61,7 +61,7 @@ public sealed class PositionHandler(
         _ => new(at.ToString(), "unknown", null),
     };
 
-    /// <summary>Up to 1.0.2776, a bulk change stored its progress as the last id of an outcome. No document's id begins like it.</summary>
+    /// <summary>Below level 9, a bulk change stores its progress as the last id of an outcome. No document's id begins like it.</summary>
     private static Outcome WithoutProgress(Outcome outcome) => outcome switch
     {
         Outcome.Done { Ids: [.., ['\u007f', ..]] } done => new Outcome.Done([.. done.Results.SkipLast(1)], [.. done.Ids.SkipLast(1)]),

@@ -111,7 +111,8 @@ internal sealed class BulkChangeAttempt(
             Kind = CommandKind.BulkChange,
             FirstStep = progress.Name?.First,
         };
-        var result = await writer.PreferEarlierOutcome(ofStep, await writer.ComputeAndWrite(ofStep, write, reserve));
+        var result = await writer.FindEarlierOutcome(attempt with { Key = ledger.NextKey })
+            ?? await writer.ComputeAndWrite(ofStep, write, reserve);
         if (OutcomeOf(result) is not Outcome.Done)
         {
             return result;
@@ -175,10 +176,11 @@ internal sealed class BulkChangeAttempt(
         return null;
     }
 
+    /// <summary>A failure counts only if no step has stored the request's key. Otherwise the client needs the cursor more.</summary>
     private async ValueTask<WriteResult?> WriteLastChange()
     {
         var result = ledger.LastChange() is { } change ? await WriteAlone(change, ledger.NextKey) : null;
-        return result is WriteResult.Applied { Outcome: Outcome.NotFound } ? null : result;
+        return result is WriteResult.Applied { Outcome: Outcome.Done } || progress.Counts.Changed > 0 ? null : result;
     }
 
     /// <summary>With <c>acks=all</c>, waits for the steps of other attempts: a voter that has a later entry has those, too.</summary>

@@ -35,7 +35,7 @@ public sealed class BulkChangeWriter(
 
         StepLedger ledger = documents.HasBulkRecords || bulkChange.Start.Record is not null
             ? new RecordLedger(node, documents, progress, key)
-            : new KeyLedger(key);
+            : new KeyLedger(progress, key);
         await using var steps = new StepPrefetcher(reader, bulkChange);
         return await new BulkChangeAttempt(node, writer, attempt, progress, ledger, steps).Run(limits, reserve);
     }

@@ -6,13 +6,8 @@ namespace RestReplicas.Documents.BulkChanges;
 /// The ledger below <see cref="ClusterLevel.BulkRecords"/>, during the upgrade from 1.0.2776. Each step has the key that this release gives
 /// it, so neither release repeats a step of the other. Nothing says how far another attempt has come, so only a cursor continues.
 /// </summary>
-internal sealed class KeyLedger(IdempotencyKey? key) : StepLedger
+internal sealed class KeyLedger(BulkChangeProgress progress, IdempotencyKey? key) : StepLedger
 {
-    /// <summary>
-    /// Stores a refusal, because 1.0.2776 would take the ids of a success for a step's documents. The request succeeds nevertheless.
-    /// </summary>
-    private static readonly Change.Check NoChange = CommandProposer.CheckOfNothing with { Refusal = new Refusal.NotFound() };
-
     private int _steps;
 
     public override IdempotencyKey? NextKey => _steps == 0 ? key : key?.Derive($"{_steps}");
@@ -29,6 +24,20 @@ internal sealed class KeyLedger(IdempotencyKey? key) : StepLedger
 
     public override bool TryContinueAfterReplay() => false;
 
-    /// <summary>Without an entry under its key, a repeat of a request that has changed nothing would change newer matches.</summary>
-    public override Change? LastChange() => key is not null && _steps == 0 ? NoChange : null;
+    /// <summary>
+    /// Returns the end of the request, so that a repeat changes no newer matches, even if this request has changed nothing. Without it, a
+    /// leader of 1.0.2776 would continue after the last step. That release reads the end from the id of a check, which this one never does.
+    /// </summary>
+    public override Change? LastChange()
+    {
+        if (key is null || (key.Hash.IsRelays && _steps > 0))
+        {
+            return null;
+        }
+
+        var (_, skipped, kept, invalid, conflicts) = progress.Counts;
+        var next = progress.ToCursor()?.Id;
+        var end = string.Create(CultureInfo.InvariantCulture, $"\u007f{int.MaxValue} {skipped + kept} {next} {invalid} {conflicts}");
+        return new Change.Check(progress.BulkChange.Query.Collection, end, new Condition.Absent());
+    }
 }

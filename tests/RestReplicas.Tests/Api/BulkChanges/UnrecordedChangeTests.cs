@@ -1,3 +1,4 @@
+using RestReplicas.Storage.Log;
 using RestReplicas.Tests.Api.Constraints;
 using RestReplicas.Tests.Api.History;
 
@@ -55,6 +56,33 @@ public sealed class UnrecordedChangeTests : FolderTest
 
         Assert.Null(again["Replica-Request"]);
         (await node.Get("/v1/c/new")).Is(200);
+    }
+
+    [Fact]
+    public async Task The_repeat_of_a_restore_defines_no_index_again()
+    {
+        var node = await StartWithDocuments();
+        (await node.Put("/v1/c/_indexes/n", """{"path":"n"}""")).Is(201);
+        var mistake = (await node.Delete("/v1/c?n=0")).Is(200);
+        (await node.Restore("c", mistake, "", Key)).Is(200);
+        (await node.Delete("/v1/c/_indexes/n")).Is(204);
+
+        (await node.Restore("c", mistake, "", Key)).IsProblem(504, "outcome-unknown", "unknown");
+
+        (await node.Get("/v1/c/_indexes/n")).Is(404);
+    }
+
+    [Fact]
+    public async Task The_end_of_a_request_is_stored_as_the_previous_release_reads_it_but_shown_to_nobody()
+    {
+        var node = await StartWithDocuments();
+        (await node.PutN("c", "d0000", "[0]")).Is(200);
+
+        var end = (await node.Increment("c", "&limit=2", Key)).Is(200)["Replica-Until"]!;
+
+        var stored = Assert.IsType<PositionState.Committed>(node.Reader.StateOf(Position.Parse(end))).Outcome;
+        Assert.Equal(["\u007f2147483647 1 d0002 0 0"], Assert.IsType<Outcome.Done>(stored).Ids);
+        Assert.Null((await node.Get($"/v1/_positions/{end}")).Json.GetProperty("outcome").GetProperty("id").GetString());
     }
 
     [Fact]
