@@ -22,7 +22,7 @@ public static class BulkChangeDocs
         .. SharedDocs.WriteProblems,
         BulkChangeProblems.Unfinished(BulkChangeProblems.OutOfTime, Part, continuesByKey: true),
         UnkeyedChanges.WithoutKey(BulkChangeProblems.Unfinished(BulkChangeProblems.OutOfTime, Part, continuesByKey: false)),
-        UnkeyedChanges.WithoutKey(BulkChangeProblems.UnknownStep(name: null, hasKey: false)),
+        UnkeyedChanges.WithoutKey(BulkChangeProblems.UnknownStep(name: null, isRepeatable: false)),
         Problems.CursorExpired(),
     ];
 

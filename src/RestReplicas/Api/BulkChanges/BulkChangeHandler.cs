@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using RestReplicas.Api.Access;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Documents;
@@ -123,7 +124,8 @@ public sealed class BulkChangeHandler(
         }
 
         var empty = new Change.DeleteAll(collection, KeepsIndexes: true);
-        return await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
+        var response = await coordinator.Execute(context, new CollectionEmptyRequest(empty, conditions with { Key = key }));
+        return UnkeyedChanges.DiscourageRepeat(response, context.Request);
     }
 
     /// <param name="readPatch">
@@ -169,11 +171,19 @@ public sealed class BulkChangeHandler(
             return keyProblem;
         }
 
+        var patchHash = patch is null ? 0 : (int)(XxHash32.HashToUInt32(identity.Span) & int.MaxValue);
+        if (list.Query.After?.Record is { } record && record.PatchHash != patchHash)
+        {
+            return Problems.InvalidRequest(
+                "cursor", "The cursor is from a change with another method or patch. Repeat that request, or start without a cursor.");
+        }
+
         var guard = new BulkChangeGuard(list, meansAll, operation as BulkPatch, reader) { IsLimited = isLimited };
         var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
         {
             MustFinish = !isLimited && !list.AcceptsPart(context.Request),
             JudgeFilters = guard.Judge,
+            PatchHash = patchHash,
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });
         var response = await write.Execute(coordinator, context);

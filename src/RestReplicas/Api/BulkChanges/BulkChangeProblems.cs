@@ -24,7 +24,7 @@ internal static class BulkChangeProblems
             : "'skippedDocuments' and 'conflicting' name the first of them, and preview=true lists all.";
         return Problems.Incomplete(
             $"The request has changed {ChangedOf(body)} documents, which stay changed, and had to leave out {leftOut}. {advice} "
-            + "To accept such a result, send the header Prefer: partial.",
+            + "To accept such a result, send the header Prefer: partial, and continue with 'next' as 'cursor' until it is null.",
             WriteResponse.Json(body));
     }
 
@@ -34,9 +34,11 @@ internal static class BulkChangeProblems
         + $"This attempt has changed nothing, and neither will another with this key. {CheckOrUndo(name)}");
 
     /// <summary>For a step of unknown outcome that no cursor can continue.</summary>
-    public static Problem UnknownStep(RequestName? name, bool hasKey) => Unknown(
+    public static Problem UnknownStep(RequestName? name, bool isRepeatable) => Unknown(
         "No leader has reported the outcome of a step in time, so some documents may be changed. "
-        + (hasKey ? "Repeat the request with the same Idempotency-Key." : $"A repeat would change them again. {CheckOrUndo(name)}"));
+        + (isRepeatable
+            ? "Repeat the request, with the same Idempotency-Key if it had one."
+            : $"A repeat would change them again. {CheckOrUndo(name)}"));
 
     private static Problem Unknown(string detail) => Problems.OutcomeUnknown(position: null, reason: "") with { Detail = detail };
 

@@ -64,10 +64,17 @@ public sealed record BulkChangeRequest(
         };
     }
 
-    public override IResult TimeOut(Problem problem) =>
-        problem is { Outcome: Problems.Outcomes.Committed, Position: { } at } && !Progress.IsFinished
-            ? Respond(at).FailWith(Unfinished("The timeout expired before all voters had the last step, as acks=all requires."))
-            : problem;
+    public override IResult TimeOut(Problem problem)
+    {
+        if (problem is not { Outcome: Problems.Outcomes.Committed, Position: { } at })
+        {
+            return problem;
+        }
+
+        return Respond(at).FailWith(Progress.IsFinished
+            ? problem with { Progress = WriteResponse.Json(ToBody()) }
+            : Unfinished("The timeout expired before all voters had the last step, as acks=all requires."));
+    }
 
     public BulkChangeBody ToBody()
     {
@@ -105,7 +112,8 @@ public sealed record BulkChangeRequest(
     private Problem ExplainUnknownStep(Problem unknown)
     {
         var name = Progress.Name ?? (unknown.Position is { } step ? RequestName.OfSteps(step) : null);
-        var problem = BulkChangeProblems.UnknownStep(name, hasKey: Conditions.Key is { Hash.IsRelays: false });
+        var isRepeatable = Conditions.Key is { Hash.IsRelays: false } || Progress.BulkChange.Start.Record is not null;
+        var problem = BulkChangeProblems.UnknownStep(name, isRepeatable);
         return problem with { Position = unknown.Position, Header = name is null ? null : (ReplicaHeaders.Request, name.ToString()) };
     }
 

@@ -161,7 +161,7 @@ public sealed record ProblemBody(
     string? Before,
     string? After)
 {
-    /// <summary>With <c>unfinished</c> and <c>incomplete</c>: the counts that a success has, and <c>next</c>.</summary>
+    /// <summary>For a bulk change that has had an effect: the counts that a success has, and <c>next</c>.</summary>
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Progress { get; init; }
 }

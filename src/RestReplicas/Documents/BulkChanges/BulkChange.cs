@@ -14,6 +14,9 @@ public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, in
     /// <summary>Whether the client has not asked for parts, so that the request fails unless it does all that was asked.</summary>
     public bool MustFinish { get; init; }
 
+    /// <inheritdoc cref="RecordMark.PatchHash"/>
+    public int PatchHash { get; init; }
+
     /// <summary>The counts of the whole change when the request's cursor was issued. The request's own counts run from there.</summary>
     public BulkCounts CountsOfCursor => Start.Record?.Counts ?? default;
 

@@ -65,7 +65,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     public QueryPosition? ToCursor() => IsFinished ? null : new QueryPosition([], _position.Id.Length == 0 ? AnyId : _position.Id)
     {
         FirstStep = Total.FirstStep,
-        Record = Record is { } version ? new RecordMark(version, Total.Counts) : null,
+        Record = Record is { } version ? new RecordMark(version, Total.Counts, bulkChange.PatchHash) : null,
     };
 
     /// <summary>Begins an attempt at the request's cursor.</summary>

@@ -1,7 +1,8 @@
 namespace RestReplicas.Model.BulkChanges;
 
 /// <summary>The part of a cursor that leads to the record of a bulk change: the record's version and counts when it was issued.</summary>
-public sealed record RecordMark(RecordVersion Version, BulkCounts Counts);
+/// <param name="PatchHash">A hash of the change's patch, because the counts are true only for that patch; 0 if it has none.</param>
+public sealed record RecordMark(RecordVersion Version, BulkCounts Counts, int PatchHash = 0);
 
 /// <summary>One state of the record of a bulk change.</summary>
 /// <param name="Created">The entry that created the record, and so identifies it.</param>

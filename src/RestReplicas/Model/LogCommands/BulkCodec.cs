@@ -28,9 +28,10 @@ internal static class BulkCodec
     {
         Write(writer, mark.Version);
         Write(writer, mark.Counts);
+        writer.Int(mark.PatchHash);
     }
 
-    public static RecordMark ReadMark(ByteReader reader) => new(ReadVersion(reader), ReadCounts(reader));
+    public static RecordMark ReadMark(ByteReader reader) => new(ReadVersion(reader), ReadCounts(reader), PatchHash: reader.Int());
 
     public static void Write(ByteWriter writer, BulkProgress progress)
     {

@@ -82,11 +82,12 @@ public sealed class BulkRecordTests(ConstraintNode fixture) : IClassFixture<Cons
     }
 
     [Fact]
-    public async Task The_cursor_of_a_patch_continues_no_deletion()
+    public async Task The_cursor_of_a_patch_continues_no_other_change()
     {
-        var cursor = (await Node.Increment(_c, "&limit=1")).Field("next");
+        var url = $"/v1/{_c}?n[gte]=0&cursor={(await Node.Increment(_c, "&limit=1")).Field("next")}";
 
-        (await Node.Delete($"/v1/{_c}?n[gte]=0&cursor={cursor}")).IsProblem(400, "invalid-request").AssertDetailContains("another kind");
+        (await Node.Delete(url)).IsProblem(400, "invalid-request").AssertDetailContains("another method");
+        (await Node.Merge(url, """{"n":7}""")).IsProblem(400, "invalid-request").AssertDetailContains("or patch");
 
         Assert.Equal("1 0 0 0 0", await Node.Increments(_c));
     }
@@ -156,5 +157,24 @@ public sealed class BulkRecordTests(ConstraintNode fixture) : IClassFixture<Cons
 
         Assert.Equal((status, "unknown"), (unfinished.Status, unfinished.Field("outcome")));
         Assert.NotNull(unfinished["Replica-Request"]);
+    }
+
+    [Fact]
+    public async Task A_finished_change_that_lacks_its_acks_has_its_result_and_invites_no_retry()
+    {
+        await using var cluster = await HistoryRequests.StartCluster(3);
+        var leader = await cluster.Leader();
+        await leader.Fill(_c, 2, """{"n":0}""");
+        await cluster.Stop((await cluster.Follower()).Name);
+
+        var patch = await UntilCommitted(() => leader.Increment(_c, "&.id=d0000&acks=all&timeout=500", Key));
+        var emptying = await UntilCommitted(() => leader.Delete($"/v1/{_c}?all=true&acks=all&timeout=500"));
+
+        Assert.Equal((504, "1", 409), (patch.Status, patch.Field("patched"), emptying.Status));
+        Assert.NotNull(patch["Replica-Request"]);
+
+        static Task<TestResponse> UntilCommitted(Func<Task<TestResponse>> send) => Eventually.NotNull(
+            async () => await send() is var response && response.Field("type") == "acks-incomplete" ? response : null,
+            () => "the change was never committed in time");
     }
 }
