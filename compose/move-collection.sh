@@ -232,4 +232,4 @@ until=$since
 fetch
 late=$(grep -v '"deleted":true}$' "$work/$last.ndjson" | grep -c '^{"id":' || true) # deletions are of documents that have expired
 ((late == 0)) || echo "But $(count "$late") went to nodes of $source, past HAProxy, and only there: restreplicas export --from $from --collection $collection --since $until" >&2
-echo "The old copy is still in $source. To remove it: curl -L -X DELETE '$from/v1/$collection?all=true'"
+echo "The old copy is still in $source. To remove its documents: curl -L -X DELETE '$from/v1/$collection?all=true'"

@@ -120,7 +120,7 @@ diff <(sed 's/for [0-9]* ms/for 5 ms/' said) - <<END
 Copying orders from restreplicas-2 to restreplicas, while it is used
 Holding its writes
 orders is in restreplicas, with 2 documents. Its writes were held for 5 ms.
-The old copy is still in restreplicas-2. To remove it: curl -L -X DELETE 'http://127.0.0.1:8181/v1/orders?all=true'
+The old copy is still in restreplicas-2. To remove its documents: curl -L -X DELETE 'http://127.0.0.1:8181/v1/orders?all=true'
 END
 diff <(restreplicas export --from http://127.0.0.1:8081) <(document b 1 && document c 12)
 diff <(places) <(printf '%s\n' "${prefixes[@]}" "orders restreplicas" "${prefixes[@]}" "orders restreplicas")
