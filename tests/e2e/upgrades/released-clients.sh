@@ -50,6 +50,7 @@ sed -i 's/patchWhere({ room: 1 }, patch)/patchWhere({ room: 1 }, patch, { allowI
 sed -i '/unfit: 1 })/s/{ all: true,/& allowIncomplete: true,/' $project/javascript/stubbed/where.test.mjs
 sed -i 's/{ until }), { restored: 0, skipped: 0,/{ until, allowIncomplete: true }), { restored: 0, skipped: 0, incomplete: true,/' \
     $project/javascript/cluster/definitions.test.mjs
+sed -i 's/{ until, all: true })).restored/{ until, all: true, allowIncomplete: true })).restored/' $project/javascript/cluster/history.test.mjs
 while IFS='|' read -r file test reason; do
     echo "Left out: $test. ${reason:?An exception needs its reason}"
     leave_out "$file" "$test"

@@ -11,7 +11,7 @@ test('restore previews and undoes a patchWhere, and keeps later changes', async 
   await rooms.patch('b', { price: 75 });
   const { items } = await rooms.restore(at, {}, { until, preview: true });
   same([items.map(({ id, value }) => [id, value.price]), (await rooms.get('a'))?.value.price], [[['a', 90]], 0]);
-  same((await rooms.restore(at, {}, { until, all: true })).restored, 1);
+  same((await rooms.restore(at, {}, { until, all: true, allowIncomplete: true })).restored, 1);
   same((await toArray(rooms.list())).map(({ value }) => value.price), [90, 75]);
 });
 
