@@ -106,6 +106,36 @@ public sealed class UpgradeTests : ClusterTest
         await recording.AssertRestartsFireNoAlert();
     }
 
+    [Fact, Tier(Tier.Release)]
+    public async Task No_bulk_change_is_applied_twice_during_an_upgrade_or_the_raise_to_level_9()
+    {
+        var seed = int.Parse(Environment.GetEnvironmentVariable("SEED") ?? "1", CultureInfo.InvariantCulture);
+        TestContext.Current.TestOutputHelper?.WriteLine($"SEED={seed}");
+        var cluster = PrepareCluster(new() { HasStableLeader = true });
+        foreach (var node in cluster.Nodes)
+        {
+            Install(node, Earlier);
+        }
+
+        await cluster.Start();
+        using var changes = new BulkChangeUpgrade(cluster, new Random(seed));
+        var first = await cluster.Leader();
+        var others = await cluster.Followers();
+
+        await changes.During("the leader is upgraded", () => UpgradeWithNextLevel(cluster, first));
+        await changes.TransferDuringChanges(from: others[0], to: first);
+        await changes.TransferDuringChanges(from: first, to: others[0]);
+        await UpgradeWithNextLevel(cluster, others[1]);
+        await changes.During("the last node is upgraded while it leads", () => UpgradeWithNextLevel(cluster, others[0]));
+        var leader = await cluster.Leader();
+        Assert.Equal(8, (await Ask(leader, "GET", "/cluster")).Json.GetProperty("level").GetInt32());
+        var raise = await changes.During("the level is raised", () => Eventually.Holds(async () => (await Raise(leader)).IsSuccess));
+
+        Assert.InRange((await Ask(leader, "GET", "/cluster")).Json.GetProperty("level").GetInt32(), 9, int.MaxValue);
+        Assert.True(raise.ArePartsFinished, "A cursor from before the raise has not continued its change.");
+        await changes.RepeatAll();
+    }
+
     /// <summary>Chooses the program of the node's next start. Earlier releases refuse to start with a setting that they lack.</summary>
     internal static void Install(ReplicaProcess node, string program)
     {
@@ -113,6 +143,16 @@ public sealed class UpgradeTests : ClusterTest
         node.Settings[TestCluster.KeepSlowLeader] = "true";
         node.Settings["Lease__CallLimit"] = program == Earlier ? null : "00:00:00.9"; // a busy machine must not cause a warning about Redis
         node.Settings[RestReplicas.Tests.Common.NextLevel.Variable] = null; // as users run it
+    }
+
+    private static async Task UpgradeWithNextLevel(TestCluster cluster, ReplicaProcess node)
+    {
+        await node.Process.Stop();
+        Install(node, Programs.Replica);
+        node.Settings[RestReplicas.Tests.Common.NextLevel.Variable] = "1";
+        node.Start();
+        await node.WaitUntilLive();
+        await cluster.AllReady();
     }
 
     /// <summary>Afterwards, the node runs this release again.</summary>
