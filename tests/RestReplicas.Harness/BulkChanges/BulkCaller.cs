@@ -78,9 +78,9 @@ internal sealed class BulkCaller(HttpClient http, IReadOnlyList<string> addresse
                     return false; // continues by the key alone
                 }
 
-                if (cursor is null && IsBeforeFirstErasure(body))
+                if (cursor is null && Key is null && IsBeforeFirstErasure(body))
                 {
-                    HasLostBeginning |= Key is null;
+                    HasLostBeginning = true;
                     return false;
                 }
 

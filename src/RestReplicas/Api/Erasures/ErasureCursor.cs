@@ -9,6 +9,9 @@ internal sealed record ErasureCursor(ErasurePlace Place, RecordMark? Record)
 {
     public static readonly ErasureCursor Start = new(ErasurePlace.Start, Record: null);
 
+    /// <summary>Also true of the cursor after a first step of unknown outcome, whose record only the key can lead to.</summary>
+    public bool IsAtStart => Record is null && Place.Position == Start.Place.Position;
+
     /// <summary>Returns null if the text is not a cursor of this query.</summary>
     public static ErasureCursor? Read(string text, ReadOnlySpan<byte> queryKey) => Cursor.Open(
         text, queryKey, packed => new ErasureCursor(ErasurePlace.Read(packed), packed.AtEnd ? null : BulkCodec.ReadMark(packed)));

@@ -79,7 +79,7 @@ public sealed class ErasureHandler(
             Search = parameters.ToSearch(reader),
             Text = query.Body!.Text,
             IsPreview = parameters.IsPreview,
-            Key = parameters.Cursor is null ? KeyOf(context.Request, parameters) : null,
+            Key = cursor.IsAtStart ? KeyOf(context.Request, parameters) : null,
             LogStep = (ids, result) => Record(context, collection, ids, isCertain: result is WriteResult.Applied),
         };
         var request = new ErasureRequest(writer, erasure, parameters, conditions)

@@ -160,6 +160,31 @@ public sealed class BulkRecordTests(ConstraintNode fixture) : IClassFixture<Cons
     }
 
     [Fact]
+    public async Task The_key_of_an_erasure_counts_a_first_step_that_its_cursor_knows_nothing_of()
+    {
+        await using var cluster = await HistoryRequests.StartCluster(3);
+        var leader = await cluster.Leader();
+        await leader.Fill(_c, 300, """{"n":0}""");
+        (await leader.Delete($"/v1/{_c}?n=0")).Is(200);
+        var follower = (await cluster.Follower()).Name;
+        await cluster.Stop(follower);
+
+        var first = await Eventually.NotNull(
+            async () => await Erase("acks=all&timeout=3000", cursor: null) is { Status: 504 } response ? response : null,
+            () => "the first step never began");
+        await (await cluster.Start(follower)).CatchesUpWith(leader);
+        var rest = (await Erase("timeout=60000", first.Field("next"))).Is(200);
+
+        Assert.Equal(("0", "300"), (first.Field("erased"), rest.Field("erased")));
+
+        Task<TestResponse> Erase(string query, string? cursor) => leader.Post(
+            $"/v1/{_c}/_erase?{query}",
+            cursor is null ? """{"where":{"n":0}}""" : $$"""{"where":{"n":0},"cursor":"{{cursor}}"}""",
+            Key,
+            ("Prefer", "partial"));
+    }
+
+    [Fact]
     public async Task A_finished_change_that_lacks_its_acks_has_its_result_and_invites_no_retry()
     {
         await using var cluster = await HistoryRequests.StartCluster(3);
