@@ -20,7 +20,7 @@ internal sealed class BulkChange(string? idempotencyKey)
     public static string DescribeIncomplete(string counts, SkippedDocument? example, string? requestName)
     {
         var reason = example is null ? "" : $"For example, '{example.Id}': {example.Reason} ";
-        return $"{counts} {reason}{AdviseUndo(requestName)}To accept such a result, call AllowIncomplete() on the collection.";
+        return $"{counts} {reason}{AdviseUndo(requestName)}To accept this in later calls, call AllowIncomplete() on the collection.";
     }
 
     /// <summary>Returns the response to each part.</summary>

@@ -28,7 +28,7 @@ public sealed class IncompleteChangeTests
         Assert.Equal([error.IdempotencyKey, error.IdempotencyKey], nodes.Received.Select(request => request.Key));
         Assert.Equal(
             "The call has changed 205 documents, and left 1 matching documents unchanged. For example, 'a': No money. "
-            + "To undo the changes, call UndoAsync(\"s1.3\"). To accept such a result, call AllowIncomplete() on the collection.",
+            + "To undo the changes, call UndoAsync(\"s1.3\"). To accept this in later calls, call AllowIncomplete() on the collection.",
             error.Message);
     }
 

@@ -39,7 +39,7 @@ export function incompleteRestore(result, idempotencyKey) {
 function incompleteChange(counts, example, result, idempotencyKey) {
   const { request } = result;
   const reason = example ? `For example, '${example.id}': ${example.reason} ` : '';
-  const advice = `${undoAdvice(request)}To accept such a result, pass the option { allowIncomplete: true }.`;
+  const advice = `${undoAdvice(request)}To accept this in later calls, pass the option { allowIncomplete: true }.`;
   return new ReplicaStoreError(`${counts} ${reason}${advice}`, {
     outcome: 'applied',
     statusCode: 409,

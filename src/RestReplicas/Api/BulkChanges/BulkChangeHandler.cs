@@ -76,6 +76,14 @@ public sealed class BulkChangeHandler(
     /// <summary>Whether the client confirms its filters, or that it has none.</summary>
     internal static bool MeansAll(QueryStringReader query) => query.OneOf("all", "true") is not null;
 
+    private static int HashPatch(ReadOnlySpan<byte> patch, string expires)
+    {
+        var hash = new XxHash32();
+        hash.Append(patch);
+        hash.Append(Encoding.UTF8.GetBytes(expires));
+        return (int)(hash.GetCurrentHashAsUInt32() & int.MaxValue);
+    }
+
     /// <summary>Refuses a request without filters: a URL whose id got lost (<c>/v1/books/</c>) must not delete all books.</summary>
     private static Problem? CheckBulkChange(QueryStringReader query, QueryRequest list, BulkOperation operation)
     {
@@ -171,11 +179,13 @@ public sealed class BulkChangeHandler(
             return keyProblem;
         }
 
-        var patchHash = patch is null ? 0 : (int)(XxHash32.HashToUInt32(identity.Span) & int.MaxValue);
+        var patchHash = patch is null ? 0 : HashPatch(identity.Span, expiry is null ? "" : query.Text(ExpiryText.Name)!);
         if (list.Query.After?.Record is { } record && record.PatchHash != patchHash)
         {
             return Problems.InvalidRequest(
-                "cursor", "The cursor is from a change with another method or patch. Repeat that request, or start without a cursor.");
+                "cursor",
+                "The cursor is from a change with another method or patch. Send the same patch, with its fields in the same order, "
+                + "and the same 'expires'. Without a cursor, a patch is applied to the earlier parts again.");
         }
 
         var guard = new BulkChangeGuard(list, meansAll, operation as BulkPatch, reader) { IsLimited = isLimited };

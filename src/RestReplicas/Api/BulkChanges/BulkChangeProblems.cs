@@ -8,6 +8,8 @@ internal static class BulkChangeProblems
 {
     public const string OutOfTime = "The time was too short: allow more milliseconds with timeout in the URL, such as timeout=60000.";
 
+    private const string PatchThemAlone = "Correct and patch them alone: a new request for all matches would patch the others again.";
+
     public static string HowToContinue(bool byKey) => byKey
         ? "To continue, repeat the request with the same Idempotency-Key."
         : "To continue, repeat the request with 'next' as 'cursor', until 'next' is null.";
@@ -19,12 +21,15 @@ internal static class BulkChangeProblems
 
     public static Problem Incomplete(int leftOut, BulkChangeBody body)
     {
-        var advice = body.Restored is null
-            ? "'unfitDocuments' names the first of them. Repeating the request without its Idempotency-Key patches the others again."
-            : "'skippedDocuments' and 'conflicting' name the first of them, and preview=true lists all.";
+        var advice = body switch
+        {
+            { Restored: not null } => "The same request with preview=true lists them.",
+            { UnfitDocuments: not null } => $"'unfitDocuments' names the first that this attempt has met. {PatchThemAlone}",
+            _ => $"They are the matches that lack the patch, and the response to an earlier attempt names the first. {PatchThemAlone}",
+        };
         return Problems.Incomplete(
             $"The request has changed {ChangedOf(body)} documents, which stay changed, and had to leave out {leftOut}. {advice} "
-            + "To accept such a result, send the header Prefer: partial, and continue with 'next' as 'cursor' until it is null.",
+            + "For later changes to get 200 in that case, send the header Prefer: partial, and follow 'next' until it is null.",
             WriteResponse.Json(body));
     }
 

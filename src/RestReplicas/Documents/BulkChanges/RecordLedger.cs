@@ -95,7 +95,7 @@ internal sealed class RecordLedger : StepLedger
         if (!_link.Fits(record))
         {
             return _link.ExpectsRecord
-                ? new DocumentRefusal.Unclear("cursor", "The cursor is from another kind of change. Start again without a cursor.")
+                ? new DocumentRefusal.Unclear("cursor", "The cursor is from another kind of change. Send it with the request that got it.")
                 : Committed(record.Version.Advanced, new Outcome.KeyMismatch());
         }
 

@@ -31,7 +31,7 @@ for (const [name, call] of Object.entries(PATCHES)) {
     same(sent.map(({ headers }) => headers['idempotency-key']), [error.idempotencyKey, error.idempotencyKey]);
     same(error.message, "The call has changed 205 documents, and left 1 matching documents unchanged. "
       + "For example, 'a': No money. To undo the changes, call restore({ request: 's1.3' }). "
-      + 'To accept such a result, pass the option { allowIncomplete: true }.');
+      + 'To accept this in later calls, pass the option { allowIncomplete: true }.');
   });
 
   test(`${name} with allowIncomplete returns the result, and does not send the option`, async () => {

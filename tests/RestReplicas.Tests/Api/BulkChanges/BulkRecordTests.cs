@@ -93,6 +93,19 @@ public sealed class BulkRecordTests(ConstraintNode fixture) : IClassFixture<Cons
     }
 
     [Fact]
+    public async Task The_cursor_of_a_patch_needs_the_same_expiry()
+    {
+        const string Patch = """ "where":{"n":{"$gte":0}},"patch":{"n":1} """;
+        var next = (await Node.Post($"/v1/{_c}/_patch", $$"""{{{Patch}},"expires":"1h","limit":2}""")).Field("next");
+
+        (await Continue(""","expires":"2h" """)).IsProblem(400, "invalid-request").AssertDetailContains("'expires'");
+        (await Continue("")).IsProblem(400, "invalid-request");
+        Assert.Equal("3", (await Continue(""","expires":"1h" """)).Is(200).Field("patched"));
+
+        Task<TestResponse> Continue(string expires) => Node.Post($"/v1/{_c}/_patch", $$"""{{{Patch}},"cursor":"{{next}}"{{expires}}}""");
+    }
+
+    [Fact]
     public async Task A_record_lasts_24_hours_from_its_last_step()
     {
         await using var cluster = await HistoryRequests.StartCluster(1);
@@ -121,6 +134,7 @@ public sealed class BulkRecordTests(ConstraintNode fixture) : IClassFixture<Cons
 
         Assert.All([first, again, accepted], each => Assert.Equal("""{"patched":4,"unfit":1,"next":null}""", each.Counts));
         Assert.Contains("d0001", first.Field("unfitDocuments"), StringComparison.Ordinal);
+        again.AssertDetailContains("an earlier attempt names");
         Assert.Equal("4", (await Node.UndoRequest(_c, first)).Is(200).Field("restored"));
     }
 

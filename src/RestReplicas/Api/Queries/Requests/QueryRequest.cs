@@ -106,7 +106,8 @@ public sealed record QueryRequest(
             query.Refuse(
                 "cursor",
                 "The cursor must be 'next' of the previous page, and the rest of the query must be the same. "
-                + "The cursor of a preview continues only that preview. Start again without a cursor.");
+                + "The cursor of a preview continues only that preview. Without a cursor, the request starts again, "
+                + "and a patch is applied to its earlier parts once more.");
         }
 
         if (query.Fault is not null)
