@@ -42,10 +42,7 @@ public readonly struct ReadConsistency : IEquatable<ReadConsistency>
     /// <param name="version">A <see cref="Document{T}.Version"/>, or the position of a batch or a change.</param>
     public static ReadConsistency AtLeast(string version) => new(QueryParameter.Of("minPosition", version));
 
-    /// <summary>
-    /// Reads the history: the documents as they were at the last restore point before this time. There is one every ten seconds, and
-    /// before each change of many documents.
-    /// </summary>
+    /// <summary>Reads the history: the documents as they were just before this time.</summary>
     /// <param name="time">A time that is not later than the cluster's clock.</param>
     public static ReadConsistency AsOf(DateTimeOffset time) => AsOf(WireFormat.Write(time));
 

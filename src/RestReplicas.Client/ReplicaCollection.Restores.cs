@@ -9,8 +9,8 @@ namespace RestReplicas.Client;
 public sealed partial class ReplicaCollection<T>
 {
     /// <summary>
-    /// Undoes one bulk change, batch or restore in this collection. Documents that were written or deleted since stay as they are, and so
-    /// do documents that the request created.
+    /// Undoes one bulk change, batch or restore in this collection. Documents that the request created are deleted. Documents that were
+    /// written or deleted since stay as they are.
     /// </summary>
     /// <param name="request">The request's name, such as <see cref="PatchResult.Request"/>.</param>
     /// <param name="query">Filters that select documents by their content before the request. By default all.</param>

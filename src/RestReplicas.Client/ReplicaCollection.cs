@@ -44,7 +44,7 @@ public sealed partial class ReplicaCollection<T>
 
     /// <summary>
     /// Returns the stored versions of a document, the newest first, also if it was deleted. <see cref="Document{T}.Until"/> is the time
-    /// when a version was replaced. If several versions were written within ten seconds, possibly only one of them was stored.
+    /// when a version was replaced.
     /// </summary>
     /// <param name="id">The id of the document.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>

@@ -18,8 +18,8 @@ public sealed record RestoreResult(long Restored, long Skipped)
     /// <summary>The first 100 skipped documents. <c>PreviewSkippedAsync</c> lists all.</summary>
     public IReadOnlyList<SkippedDocument> SkippedDocuments { get; init; } = [];
 
-    /// <summary>Whether the time lies between two restore points, so that documents that existed only there may be missing.</summary>
-    public bool MayBeIncomplete { get; init; }
+    /// <summary>The number of documents that an undo has deleted, because the undone request had created them.</summary>
+    public long Deleted { get; init; }
 
     /// <summary>The number of documents that are still missing or unchanged, because they would break a unique index.</summary>
     public long Conflicts { get; init; }
@@ -45,8 +45,8 @@ public sealed record RestoreResult(long Restored, long Skipped)
     internal RestoreResult Add(RestoreResponse step) => new(Restored + step.Restored, Skipped + step.Skipped)
     {
         SkippedDocuments = [.. SkippedDocuments.Concat(step.SkippedDocuments ?? []).Take(MaxNamed)],
-        IsIncomplete = IsIncomplete || step.Incomplete,
-        MayBeIncomplete = MayBeIncomplete || step.MayBeIncomplete,
+        IsIncomplete = IsIncomplete || step.Incomplete || step.MayBeIncomplete,
+        Deleted = Deleted + step.Deleted,
         Conflicts = Conflicts + step.Conflicts,
         Conflicting = [.. Conflicting.Concat(step.Conflicting ?? []).Take(MaxNamed)],
         Invalid = Invalid + step.Invalid,

@@ -319,8 +319,8 @@ export interface RestoreResult extends NamedRequest {
   skipped: number;
   /** The first 100 skipped documents; a preview lists all. Missing if there are none. */
   skippedDocuments?: SkippedDocument[];
-  /** True if the time lies between two restore points, so that documents that existed only there may be missing. */
-  mayBeIncomplete?: boolean;
+  /** The number of documents that an undo has deleted, because the undone request had created them. Missing if 0. */
+  deleted?: number;
   /** The number of documents that were not restored because another one holds their value of a unique index. Missing if 0. */
   conflicts?: number;
   /** The first 100 of the documents that `conflicts` counts. */
@@ -329,7 +329,10 @@ export interface RestoreResult extends NamedRequest {
   invalid?: number;
 }
 
-export interface RestorePreview<T> extends Page<T>, Omit<RestoreResult, 'restored' | 'request'> {}
+export interface RestorePreview<T> extends Page<T>, Omit<RestoreResult, 'restored' | 'request'> {
+  /** The ids of this page's documents that an undo would delete. Missing if there are none. */
+  deletedIds?: string[];
+}
 
 export interface SkippedDocument {
   id: string;
@@ -663,7 +666,7 @@ export interface TypedBatch {
   check<T>(collection: Pick<ReplicaCollection<T>, 'name' | 'path'> | string, id: Id, version: string | null): this;
   /** The batch is applied only while this program holds the lease. Otherwise it fails with the status 412, and the error has `lease`. */
   fence(lease: Lease): this;
-  /** Sends the batch, and returns what restore() needs to undo it in each collection. Created documents stay. */
+  /** Sends the batch, and returns what restore() needs to undo it in each collection. */
   execute(options: ChangeOptions & { undoable: true }): Promise<{ position: string } & Undo>;
   /** Sends the batch. Returns its position, which is the version of every document that it stored. */
   execute(options?: ChangeOptions): Promise<string>;

@@ -85,8 +85,10 @@ internal sealed record ListItem(
     string? DeletedBy = null);
 
 /// <param name="Next">The cursor of the next page or step; null after the last.</param>
+/// <param name="MayBeIncomplete">Only a leader of 1.0.2776 sends this, where later ones refuse the restore.</param>
 internal sealed record RestoreResponse(
     long Restored,
+    long Deleted,
     long Skipped,
     IReadOnlyList<SkippedDocument>? SkippedDocuments,
     long Conflicts,
@@ -96,7 +98,7 @@ internal sealed record RestoreResponse(
     bool MayBeIncomplete,
     string? Next) : IBulkChangePart
 {
-    long IBulkChangePart.Changed => Restored;
+    long IBulkChangePart.Changed => Restored + Deleted;
 }
 
 /// <param name="Next">The cursor of the next page; null on the last one. The next page may contain the same groups again.</param>

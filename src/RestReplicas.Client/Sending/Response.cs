@@ -23,7 +23,7 @@ internal sealed class Response
         Status = response.StatusCode;
         Position = Header(response, "Replica-Position");
         Cluster = Header(response, ClusterHeader);
-        RestorePoint = Header(response, "Replica-At");
+        At = Header(response, "Replica-At");
         RequestName = Header(response, "Replica-Request");
         Location = response.Headers.Location;
         RetryAfter = RetryAfterOf(response);
@@ -54,7 +54,7 @@ internal sealed class Response
     public string? Cluster { get; }
 
     /// <summary>The position of the earlier state that was read.</summary>
-    public string? RestorePoint { get; }
+    public string? At { get; }
 
     /// <summary>The name by which a change of many documents is undone.</summary>
     public string? RequestName { get; }

@@ -101,11 +101,10 @@ internal sealed class ExportRun(
         file.Complete();
 
         var position = await reading;
-        var restorePoint = at is null || at == reader.RestorePoint
-            ? $"position {position}"
-            : $"position {reader.RestorePoint}, the last restore point before {at}";
+        var stateName = reader.EarlierState ?? position;
+        var when = Protocol.Position.TryParse(stateName, out _) ? $"position {stateName}" : stateName;
         await Console.Error.WriteLineAsync(areChanges
             ? $"{count:N0} changes and deletions up to position {position}. There are {collections.Values.Sum():N0} documents now."
-            : $"{count:N0} documents, as they were at {restorePoint}.");
+            : $"{count:N0} documents, as they were at {when}.");
     }
 }

@@ -9,7 +9,7 @@ namespace RestReplicas.Operations.Export;
 /// <summary>Reads the documents of a cluster page by page, and all changes that are made meanwhile.</summary>
 /// <param name="collection">Null for all collections.</param>
 /// <param name="since">The position of an earlier state: only what changed after it is read. Null for all documents.</param>
-/// <param name="at">The restore point that is read; null for the present.</param>
+/// <param name="at">The time or position that is read; null for the present.</param>
 /// <param name="filter">Selects the documents; null for all.</param>
 internal sealed class StateReader(
     ReplicaStore store, string? collection, ConsistentState state, string? since = null, string? at = null, ExportFilter? filter = null)
@@ -28,8 +28,8 @@ internal sealed class StateReader(
     /// <summary>The number of documents at the beginning.</summary>
     public long Expected { get; private set; }
 
-    /// <summary>The position of the restore point that is read; null for the present.</summary>
-    public string? RestorePoint { get; private set; }
+    /// <summary>The position of the earlier state that is read, or its time if the cluster names none; null for the present.</summary>
+    public string? EarlierState { get; private set; }
 
     /// <returns>The position of the state.</returns>
     public async Task<string> ReadAll()
@@ -105,7 +105,7 @@ internal sealed class StateReader(
         var consistency = at is null ? ReadConsistency.Linearizable : ReadConsistency.AsOf(at);
         var request = new Request(HttpMethod.Get, "/v1") { Consistency = consistency, AcceptsPart = true };
         var answer = await store.Send(request, CancellationToken.None);
-        RestorePoint = answer.RestorePoint;
+        EarlierState = answer.At;
         using var json = JsonDocument.Parse(answer.Body);
         var counts = json.RootElement.GetProperty("collections").EnumerateArray().ToDictionary(NameOf, CountOf);
         return new(counts.Where(count => collection is null || count.Key == collection).ToDictionary(), StringComparer.Ordinal);

@@ -54,6 +54,9 @@ public static class ClusterLevel
     /// <summary>A bulk change has a record of its progress, which each step advances.</summary>
     public const int BulkRecords = 9;
 
+    /// <summary>The history stores every version that is replaced or deleted, and a version records that it created its document.</summary>
+    public const int AllVersions = 9;
+
     /// <summary>
     /// The newest level of the previous release. Every peer must read it, and a leader raises a lower level to it before it serves.
     /// </summary>

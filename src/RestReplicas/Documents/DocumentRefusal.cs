@@ -42,6 +42,9 @@ public abstract record DocumentRefusal : WriteResult.Refused
     /// <summary>The record that the cursor of a bulk change leads to is no longer stored.</summary>
     public sealed record RecordGone : DocumentRefusal;
 
+    /// <summary>The state to restore was never stored whole.</summary>
+    public sealed record NotStored(HistoryGap Gap) : DocumentRefusal;
+
     /// <summary>The restore point is no longer stored.</summary>
     /// <param name="First">The first restore point that is still stored; null if there is none yet.</param>
     public sealed record HistoryGone(RestorePoint? First) : DocumentRefusal;

@@ -53,6 +53,10 @@ public sealed class WritePreparer(Node node, SchemaChecker schemas, IgnoredArray
         {
             return Computation.Of(new DocumentRefusal.HistoryGone(e.First));
         }
+        catch (HistoryGapException e)
+        {
+            return Computation.Of(new DocumentRefusal.NotStored(e.Gap));
+        }
         catch (RefusedQueryException e)
         {
             return Computation.Of(new DocumentRefusal.Unclear(e.Parameter, e.Message));

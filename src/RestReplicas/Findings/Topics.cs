@@ -51,7 +51,6 @@ public static class Topics
     public static readonly Topic StorageInMemory = new("storage-memory", Check.Storage);
     public static readonly Topic Space = new("space", Check.Storage);
     public static readonly Topic Files = new("files", Check.Storage);
-    public static readonly Topic History = new("history", Check.Storage);
     public static readonly Topic Addresses = new("addresses", Check.Storage);
     public static readonly Topic Lineage = new("lineage", Check.Storage);
 

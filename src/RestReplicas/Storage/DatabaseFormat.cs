@@ -100,7 +100,7 @@ internal static class DatabaseFormat
         """;
 
     /// <summary>The tables with former versions of documents. They are empty in backups.</summary>
-    public static readonly IReadOnlyList<string> History = ["versions", "histories", "forgotten", "brief_moments"];
+    public static readonly IReadOnlyList<string> History = ["versions", "histories", "forgotten", "brief_moments", "peak_sizes"];
 
     /// <summary>
     /// Begins all histories at the applied position, in empty tables. The table "moments" stays, because it is the same on all nodes.
@@ -226,7 +226,7 @@ internal static class DatabaseFormat
         ) STRICT, WITHOUT ROWID;
         """,
 
-        // To the ninth level: for ClusterLevel.BulkRecords.
+        // To the ninth level: for ClusterLevel.BulkRecords and AllVersions.
         """
         CREATE TABLE bulk_changes (
             number INTEGER PRIMARY KEY,
@@ -235,6 +235,8 @@ internal static class DatabaseFormat
             hash BLOB NOT NULL,
             record BLOB NOT NULL
         ) STRICT;
+        CREATE TABLE all_versions (only INTEGER PRIMARY KEY CHECK (only = 1), idx INTEGER NOT NULL) STRICT;
+        CREATE TABLE peak_sizes (day INTEGER PRIMARY KEY, bytes INTEGER NOT NULL) STRICT;
         """,
     ];
 

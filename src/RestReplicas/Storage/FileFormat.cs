@@ -43,6 +43,8 @@ internal readonly record struct FileFormat(int Level)
 
     public bool HasBulkRecords => Level >= ClusterLevel.BulkRecords;
 
+    public bool HasAllVersions => Level >= ClusterLevel.AllVersions;
+
     /// <summary>The times that indexes store, and queries compare, as instants.</summary>
     public InstantForms Instants => InstantKey.FormsAt(Level);
 

@@ -97,9 +97,9 @@ CREATE TABLE applied (
 -- keeps its row until the leader removes it.
 --
 -- Here and in "versions", the column "hash" holds more than a hash, because SQLite reads a whole STRICT table to add a column. The
--- first 16 bytes are the hash. The rest is optional: the expiry time, the author, how the document ended, the deleted document that
--- had the id before, and the links to former versions (VersionTrail). The links differ between nodes, and are not hashed.
--- DocumentRow.Metadata describes the bytes. In all other tables, "hash" is only the 16 bytes.
+-- first 16 bytes are the hash. The rest is optional: the expiry time, the author, whether the version created its document, how the
+-- document ended, the deleted document that had the id before, and the links to former versions (VersionTrail). The links differ
+-- between nodes, and are not hashed. DocumentRow.Metadata describes the bytes. In other tables, "hash" is only the hash.
 CREATE TABLE documents (
     number INTEGER PRIMARY KEY,
     collection TEXT NOT NULL,
@@ -249,7 +249,11 @@ CREATE TABLE bulk_changes (
 CREATE TABLE moments (idx INTEGER PRIMARY KEY, term INTEGER NOT NULL, timestamp INTEGER NOT NULL) STRICT;
 CREATE INDEX moments_by_time ON moments (timestamp);
 
--- Replicated, but empty in backups, like the history. The restore points before batches, and before the entries of a quiet cluster.
+-- Replicated. The first entry at level 9. Every version that it or a later entry has ended was stored. A row of "moments" is at this
+-- index, and the later ones only mark each ten seconds.
+CREATE TABLE all_versions (only INTEGER PRIMARY KEY CHECK (only = 1), idx INTEGER NOT NULL) STRICT;
+
+-- Replicated, but empty in backups, like the history. Below level 9, the restore points before batches and the entries of a quiet cluster.
 -- Only the newest are kept; "ordinal" counts them.
 CREATE TABLE brief_moments (
     idx INTEGER PRIMARY KEY,
@@ -260,7 +264,7 @@ CREATE TABLE brief_moments (
 CREATE INDEX brief_moments_by_time ON brief_moments (timestamp);
 
 -- Replicated. One row: the number of clients' entries in the previous and the current interval of ten seconds. Counting stops when
--- the cluster is no longer quiet.
+-- the cluster is no longer quiet, and at level 9.
 CREATE TABLE activity (previous INTEGER NOT NULL, current INTEGER NOT NULL) STRICT;
 
 -- Replicated. The entry idx is a step of the bulk change whose first step is at first and first_term (RequestSteps). The rows of a
@@ -275,7 +279,8 @@ CREATE TABLE steps (
 
 -- HISTORY
 
--- Local. The former versions of documents that existed at a restore point (HistoryWriter). See "documents" for the column "hash".
+-- Local. The former versions of documents (HistoryWriter); below level 9, those that existed at a restore point.
+-- See "documents" for the column "hash".
 -- Special rows with the collection 'x/_indexes' are the deleted indexes of the collection x: the id is the index's name, and the body
 -- is its path.
 CREATE TABLE versions (
@@ -296,6 +301,9 @@ CREATE INDEX deleted ON versions (collection, id) WHERE deleted_at IS NOT NULL;
 -- Local. The size of each collection's history at the last lasting restore point, and the index from which that history is complete.
 -- In the special row with collection = '', "first" applies to all collections. 'x/_indexes' has its own row.
 CREATE TABLE histories (collection TEXT PRIMARY KEY, bytes INTEGER NOT NULL, first INTEGER NOT NULL) STRICT, WITHOUT ROWID;
+
+-- Local. The largest size of the database without its history, on each of the last two days since 1970 (HistoryLimit).
+CREATE TABLE peak_sizes (day INTEGER PRIMARY KEY, bytes INTEGER NOT NULL) STRICT;
 
 -- Local. Forgotten versions that have yet to be removed: the row of "versions" with this number, and the earlier ones of its document.
 -- "kept" is the number of the newest version that stays, or 0.

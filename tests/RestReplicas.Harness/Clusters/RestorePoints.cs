@@ -6,8 +6,8 @@ namespace RestReplicas.Harness.Clusters;
 internal static class RestorePoints
 {
     /// <summary>
-    /// Returns a time at which the history has all earlier writes and no later ones. The test's own clock cannot give such a time: on a
-    /// busy cluster, the last restore point before it may be ten seconds old.
+    /// Returns a time at which the history has all earlier writes and no later ones. The test's own clock cannot give such a time: it may
+    /// differ from the log's, and writes can share its millisecond.
     /// </summary>
     public static async Task<DateTimeOffset> CreateRestorePoint(this ReplicaStore store)
     {

@@ -204,8 +204,6 @@ class SelectionProgress {
   /** Whether a restore has left out a document that it should have restored. */
   incomplete = false;
 
-  mayBeIncomplete = false;
-
   /** @type {api.Undo} */
   undo = {};
 
@@ -224,8 +222,7 @@ class SelectionProgress {
     this.conflicting = [...this.conflicting, ...step.conflicting ?? []].slice(0, MAX_NAMED);
     this.skippedDocuments = [...this.skippedDocuments, ...step.skippedDocuments ?? []].slice(0, MAX_NAMED);
     this.unfitDocuments = [...this.unfitDocuments, ...step.unfitDocuments ?? []].slice(0, MAX_NAMED_UNFIT);
-    this.incomplete ||= step.incomplete === true;
-    this.mayBeIncomplete ||= step.mayBeIncomplete === true;
+    this.incomplete ||= step.incomplete === true || step.mayBeIncomplete === true; // the latter only from 1.0.2776
     if (at !== undefined) {
       this.undo.at ??= at;
     }
@@ -248,13 +245,13 @@ class SelectionProgress {
 
   /** @returns {api.RestoreResult} */
   ofRestore() {
-    const { restored, skipped, conflicts, invalid } = this.counts;
+    const { restored, deleted, skipped, conflicts, invalid } = this.counts;
     const result = {
       restored,
       skipped,
       ...this.skippedDocuments.length > 0 && { skippedDocuments: this.skippedDocuments },
       ...this.incomplete && { incomplete: true },
-      ...this.mayBeIncomplete && { mayBeIncomplete: true },
+      ...deleted > 0 && { deleted },
       ...conflicts > 0 && { conflicts, conflicting: this.conflicting },
       ...invalid > 0 && { invalid },
     };

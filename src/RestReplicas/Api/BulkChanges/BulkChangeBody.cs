@@ -6,7 +6,7 @@ namespace RestReplicas.Api.BulkChanges;
 /// <summary>The response to a change of all documents that match filters.</summary>
 public sealed record BulkChangeBody
 {
-    /// <summary>The number of documents that were deleted; only for a deletion.</summary>
+    /// <summary>The number of documents that were deleted. An undo has it if it has deleted some that its request created.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Deleted { get; init; }
 
@@ -54,10 +54,6 @@ public sealed record BulkChangeBody
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Incomplete { get; init; }
-
-    /// <summary>True if a restore's time lies between two restore points. It may then miss documents that existed only there.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public bool? MayBeIncomplete { get; init; }
 
     /// <summary>Null if the change is finished. Otherwise the response is a part: send the request again with this as cursor.</summary>
     public string? Next { get; init; }

@@ -51,5 +51,5 @@ internal static class BulkChangeProblems
         ? "Check the documents before you send a new request."
         : $"Check the documents before you send a new request, or undo the change: POST _restore?.request={name} in its collection.";
 
-    private static long? ChangedOf(BulkChangeBody body) => body.Deleted ?? body.Patched ?? body.Restored;
+    private static long ChangedOf(BulkChangeBody body) => (body.Deleted ?? 0) + (body.Patched ?? 0) + (body.Restored ?? 0);
 }

@@ -20,9 +20,9 @@ public sealed record BulkChangeRequest(
     private const int MaxUnfitDocuments = 10;
 
     private const string NothingUndone =
-        "Nothing was left to undo. The request may be undone already, may have changed another collection, or may only have created "
-        + "documents, which an undo does not delete. Filters test the documents as they were before the request, and erased versions "
-        + "cannot be restored.";
+        "Nothing was left to undo. The request may be undone already, or may have changed another collection. Filters test the documents "
+        + "as they were before the request, or as it created them. Erased versions cannot be restored, and documents that were created "
+        + "below cluster level 9 are not deleted.";
 
     public override bool HasPatches => Progress.BulkChange.Operation.WritesDocuments;
 
@@ -81,21 +81,21 @@ public sealed record BulkChangeRequest(
         var next = Progress.ToCursor() is { } position ? Cursor.After(position, QueryKey.Span) : null;
         var tally = Progress.Tally;
         var counts = tally.Counts;
-        var hasUndoneNothing = HasNoMatch && Progress is { IsFinished: true, BulkChange.Query.EndedBy: not null };
+        var hasUndoneNothing = HasNoMatch && Progress is { IsFinished: true, BulkChange.Query.ChangedBy: not null };
         return Progress.BulkChange.Operation switch
         {
             BulkDelete => new BulkChangeBody { Deleted = counts.Changed, Next = next },
             BulkPatch => new BulkChangeBody { Patched = counts.Changed, Unfit = LeftOut, UnfitDocuments = ListUnfit(tally), Next = next },
-            BulkRestore restore => new BulkChangeBody
+            BulkRestore => new BulkChangeBody
             {
-                Restored = counts.Changed,
+                Restored = counts.Changed - counts.Deleted,
+                Deleted = counts.Deleted > 0 ? counts.Deleted : null,
                 Skipped = counts.Skipped + counts.Kept,
                 SkippedDocuments = tally.Unfit is [] ? null : tally.Unfit,
                 Conflicts = counts.Conflicts,
                 Conflicting = tally.Conflicting,
                 Invalid = counts.Invalid,
                 Incomplete = LeftOut > 0 ? true : null,
-                MayBeIncomplete = restore.MayBeIncomplete ? true : null,
                 Next = next,
                 Hint = hasUndoneNothing ? NothingUndone : null,
             },

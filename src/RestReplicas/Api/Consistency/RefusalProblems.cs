@@ -22,6 +22,7 @@ internal static class RefusalProblems
         DocumentRefusal.CannotCreate(var error) => Problems.CannotCreate(error),
         DocumentRefusal.NotReady(var why) => Problems.Refused(why),
         DocumentRefusal.RecordGone => Problems.CursorExpired(),
+        DocumentRefusal.NotStored(var gap) => Problems.NoRestorePoint(gap),
         DocumentRefusal.HistoryGone(var first) => Problems.RestorePointGone(first),
         _ => throw new InvalidOperationException($"no answer for {refusal.GetType().Name}"),
     };

@@ -49,7 +49,7 @@ public sealed class CollectionListHandler(
     private (Position Applied, IResult Response) ReadHistory(PointInTime at, QueryLimits bounds, HttpContext context)
     {
         var (applied, then) = reader.Collections(at, bounds, context.RequestAborted);
-        context.Response.Headers[ReplicaHeaders.At] = then.At.Before.ToString();
+        context.Response.Headers[ReplicaHeaders.At] = then.At.Name;
         if (then.Stop is { } stop && !PreferHeader.AcceptsPart(context.Request))
         {
             const string InPart = "With the header Prefer: partial, the remaining collections have the count null.";

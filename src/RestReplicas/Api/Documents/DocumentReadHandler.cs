@@ -53,7 +53,7 @@ public sealed class DocumentReadHandler(
             }
 
             var (seen, sameAt, then) = reader.Get(collection, id, at, context.RequestAborted);
-            context.Response.Headers[ReplicaHeaders.At] = sameAt?.ToString();
+            context.Response.Headers[ReplicaHeaders.At] = sameAt;
             var mayBeVersion = at.Position is { } position && MayBeVersion(collection, id, position, then);
             return (seen, AnswerAt(then, mayBeVersion, context));
         }

@@ -135,8 +135,8 @@ public sealed record CurrentVersion(Position? Version);
 /// <param name="Errors">Up to ten locations where a document does not fit the schema, or the location where a schema is wrong.</param>
 /// <param name="Hint">With <c>not-found</c> for a filter: a possible mistake in the filter.</param>
 /// <param name="TimedOut">True if the request was refused for lack of time, so that a longer <c>timeout</c> may help.</param>
-/// <param name="Before">With <c>no-restore-point</c>: the last restore point before the requested state.</param>
-/// <param name="After">With <c>no-restore-point</c>: the next restore point, if there is one yet.</param>
+/// <param name="Before">With <c>no-restore-point</c>: the last stored state before the requested one.</param>
+/// <param name="After">With <c>no-restore-point</c>: the next stored state, if there is one yet.</param>
 public sealed record ProblemBody(
     string Type,
     string Title,

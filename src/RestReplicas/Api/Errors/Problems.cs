@@ -176,14 +176,15 @@ public static partial class Problems
     {
         var (bound, previous, next) = gap;
         var later = next is null
-            ? "No restore point follows yet."
+            ? "No later state is stored yet."
             : $"The next one is {bound.Parameter}={next.Before}, with the writes up to {Rfc3339.Of(next.Time)}.";
         return new(
             "no-restore-point",
             422,
             "That state is not stored.",
-            $"The state at {bound.Text} lies between two restore points, where a busy cluster does not keep every version. "
-            + $"The last one before it is {bound.Parameter}={previous.Before}, with the writes up to {Rfc3339.Of(previous.Time)}. "
+            $"The state at {bound.Text} is from below cluster level {ClusterLevel.AllVersions}, where a busy cluster did not keep every "
+            + $"version. The last stored state before it is {bound.Parameter}={previous.Before}, "
+            + $"with the writes up to {Rfc3339.Of(previous.Time)}. "
             + $"It lacks the writes since then, also the good ones. {later}")
         {
             Parameter = bound.Parameter,

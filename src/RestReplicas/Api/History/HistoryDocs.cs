@@ -60,7 +60,8 @@ public static class HistoryDocs
         "Restores documents that existed at a time and were deleted since, with their ids. Existing documents stay as they are. "
         + "Filters select documents by their content at that time. Without filters, deleted plain indexes are defined again, too. "
         + "The query is in the body or in the URL, never in both. It needs the time: `at` in the body, or `.at` in the URL. "
-        + "To undo one bulk change, batch or restore, send its Replica-Request as `request` or `.request` in place of a time.")
+        + "To undo one bulk change, batch or restore, send its Replica-Request as `request` or `.request` in place of a time. "
+        + "That also deletes the documents that the request created.")
     {
         Scope = ReadAndWrite,
         Parameters =
@@ -99,6 +100,7 @@ public static class HistoryDocs
             .. BulkChangeDocs.StepProblems,
             BulkChangeProblems.Incomplete(leftOut: 1, new BulkChangeBody { Restored = 155, Skipped = 0, Conflicts = 1, Incomplete = true }),
             .. HistoryProblems,
+            NoRestorePoint,
             QueryDocs.Stopped,
             Problems.StorageFull(),
             .. QueryProblems,

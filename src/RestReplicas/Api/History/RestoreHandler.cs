@@ -74,7 +74,7 @@ public sealed class RestoreHandler(
         }
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
-        var past = list.Query with { IncludesExpired = scope.UndoesWrites, EndedBy = scope.Request, ReadsExactVersions = true };
+        var past = list.Query with { IncludesExpired = scope.UndoesWrites, ChangedBy = scope.Request };
         var guard = new BulkChangeGuard(list, meansAll, patch: null, reader) { IsLimited = isLimited };
         var bulkChange = new BulkChange(past, new BulkRestore(scope, node, reader, restorePoints), maxDocuments)
         {
@@ -169,9 +169,9 @@ public sealed class RestoreHandler(
             ("skipped", counts.Skipped + counts.Kept), ("skippedDocuments", preview.Skipped),
             ("conflicts", counts.Conflicts), ("conflicting", preview.Tally.Conflicting), ("invalid", counts.Invalid),
         ];
-        if (bulkChange.Operation is BulkRestore { MayBeIncomplete: true })
+        if (preview.Deleted.Count > 0)
         {
-            fields.Add(("mayBeIncomplete", true));
+            fields.AddRange(("deleted", preview.Deleted.Count), ("deletedIds", preview.Deleted));
         }
 
         var answer = lists.Answer(list with { Query = bulkChange.Query }, preview.ToPage(), context);
@@ -186,6 +186,7 @@ public sealed class RestoreHandler(
     private Problem Explain(WriteResult refusal) => refusal switch
     {
         DocumentRefusal.Overloaded or WriteResult.TooSlow => Problems.Busy("Too many lists are being read."),
+        DocumentRefusal.NotStored(var gap) => Problems.NoRestorePoint(gap),
         DocumentRefusal.HistoryGone(var first) => Problems.RestorePointGone(first),
         _ => ReadRefusals.OfRestorePoint(refusal, node.Status),
     };

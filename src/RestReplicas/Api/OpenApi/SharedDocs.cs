@@ -185,8 +185,7 @@ internal static class SharedDocs
         ".at",
         "query",
         "Reads the history: the state before a time (UTC, or with an offset), or before a position, as in a Replica-At header. "
-        + "A document's version is a position too, so it selects the state before that version was written. "
-        + "A list at a time has the state of the last restore point before it. All other reads are exact, or refused.",
+        + "A document's version is a position too, so it selects the state before that version was written.",
         "2026-12-22T18:27");
 
     public static readonly HeaderDocs UntilHeader = new(

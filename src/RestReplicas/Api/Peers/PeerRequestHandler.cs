@@ -60,7 +60,7 @@ internal sealed class PeerRequestHandler(
             var status = reporter.Describe();
             PeerStatusHeaders.Write(status, context.Response.Headers);
             var question = RestorePointQuestion.Parse(context.Request.Headers[RestorePointQuestion.Header]);
-            if (question is not null && status.Damage is null && reader.HasRestorePoint(question.Collection, question.At))
+            if (question is not null && status.Damage is null && reader.HasState(question.Collection, question.At))
             {
                 context.Response.Headers[RestorePointQuestion.ResponseHeader] = "true";
             }

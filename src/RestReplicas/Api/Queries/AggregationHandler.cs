@@ -48,7 +48,7 @@ public sealed class AggregationHandler(
         var mustBeWhole = request.IsOfTopGroups || !request.List.AcceptsPart(context.Request);
         var query = request.List.Query with { Limits = timed, MustBeWhole = mustBeWhole };
         var (applied, at, page) = reader.Aggregate(query, Create, context.RequestAborted);
-        context.Response.Headers[ReplicaHeaders.At] = at?.Before.ToString();
+        context.Response.Headers[ReplicaHeaders.At] = at?.Name;
         if (mustBeWhole && page.Stop is { } stop)
         {
             ReportCost();

@@ -162,7 +162,7 @@ public sealed class QueryHandler(
 
     internal IResult Answer(QueryRequest list, QueryResult result, HttpContext context)
     {
-        context.Response.Headers[ReplicaHeaders.At] = result.At?.Before.ToString();
+        context.Response.Headers[ReplicaHeaders.At] = result.At?.Name;
         if (result is QueryResult.OtherOrder)
         {
             return Problems.InvalidRequest(

@@ -8,6 +8,7 @@ namespace RestReplicas.Documents.BulkChanges;
 public sealed class BulkChangePreview(BulkChange bulkChange, long maxBytes)
 {
     private readonly List<StoredDocument> _documents = [];
+    private readonly List<string> _deleted = [];
     private readonly List<UnfitDocument> _skipped = [];
 
     /// <summary>The approximate size of the documents and the names.</summary>
@@ -21,13 +22,18 @@ public sealed class BulkChangePreview(BulkChange bulkChange, long maxBytes)
     /// <summary>All documents of this page that would be skipped.</summary>
     public IReadOnlyList<UnfitDocument> Skipped => _skipped;
 
+    /// <summary>The ids of this page's documents that would be deleted. The page's items are those that would be written.</summary>
+    public IReadOnlyList<string> Deleted => _deleted;
+
     /// <summary>The position after which the next page begins; null if this is the last.</summary>
     public QueryPosition? Next { get; private set; } = bulkChange.Start;
 
     /// <summary>False if the page has ended for lack of time.</summary>
     public bool IsFull => Next is null || Missing <= 0 || Bytes > maxBytes;
 
-    internal int Missing => bulkChange.MaxDocuments - _documents.Count;
+    internal int Missing => bulkChange.MaxDocuments - Listed;
+
+    private int Listed => _documents.Count + _deleted.Count;
 
     internal bool HasAdvanced { get; private set; }
 
@@ -41,17 +47,25 @@ public sealed class BulkChangePreview(BulkChange bulkChange, long maxBytes)
     {
         HasAdvanced = true;
         var lastId = Next!.Id;
-        foreach (var document in step.Documents)
+        foreach (var (document, change) in step.ChangedItems)
         {
-            Bytes += document.Body.Length;
-            if (_documents.Count > 0 && Bytes > maxBytes)
+            Bytes += change is Change.Delete ? document.Id.Length : document.Body.Length;
+            if (Listed > 0 && Bytes > maxBytes)
             {
                 Count(step, lastId);
                 Next = new QueryPosition([], lastId);
                 return;
             }
 
-            _documents.Add(document);
+            if (change is Change.Delete)
+            {
+                _deleted.Add(document.Id);
+            }
+            else
+            {
+                _documents.Add(document);
+            }
+
             lastId = document.Id;
         }
 

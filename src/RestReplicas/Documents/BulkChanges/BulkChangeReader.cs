@@ -29,7 +29,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             {
                 var page = await queries.RunOnce(
                     client, bounds.Deadline, pause => FindMatches(client, bulkChange, bounds, builder, pause));
-                if (await Judge(client, bulkChange, bounds, WithoutUnknown(page)) is { } refusal)
+                if (await Judge(client, bulkChange, bounds, page) is { } refusal)
                 {
                     return (null, refusal);
                 }
@@ -92,13 +92,9 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             Pause = pause,
             Helpers = queries.HelpersOf(client),
         };
-        var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits, ListsUnknown = true };
+        var query = bulkChange.Query with { After = builder.Step.End, Limits = pageLimits };
         return bounds.Search.Read(reader, query);
     }
-
-    /// <summary>The guard must see only documents that the filters have selected.</summary>
-    private static QueryResult.Page WithoutUnknown(QueryResult.Page page) =>
-        page.Gap is null ? page : page with { Items = [.. page.Items.Where(document => !document.IsUnknown)] };
 }
 
 /// <summary>Where a step begins, and what it may do. The steps of an attempt use copies of one instance.</summary>

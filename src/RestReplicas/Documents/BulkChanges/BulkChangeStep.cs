@@ -17,9 +17,8 @@ public sealed class BulkChangeStep(QueryPosition after)
 
     public IReadOnlyList<Change> Changes => [.. _items.Values.Select(item => item.Change).OfType<Change>()];
 
-    /// <summary>The documents between the step's positions that are changed, as they were read.</summary>
-    public IEnumerable<StoredDocument> Documents =>
-        ItemsThrough(End.Id).Where(item => item.Change is not null).Select(item => item.Document);
+    /// <summary>The documents between the step's positions that are changed.</summary>
+    internal IEnumerable<StepItem> ChangedItems => ItemsThrough(End.Id).Where(item => item.Change is not null);
 
     /// <summary>The counts of this step. A holder that is left out is not counted, because its own step counts it.</summary>
     public Tally Tally
@@ -28,7 +27,8 @@ public sealed class BulkChangeStep(QueryPosition after)
         {
             var between = TallyThrough(End.Id);
             var invalid = _items.Values.Count(item => item.IsInvalid);
-            return between with { Counts = between.Counts with { Changed = Changed, Invalid = invalid } };
+            var deleted = _items.Values.Count(item => item.Change is Change.Delete);
+            return between with { Counts = between.Counts with { Changed = Changed, Invalid = invalid, Deleted = deleted } };
         }
     }
 

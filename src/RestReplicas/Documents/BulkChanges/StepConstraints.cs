@@ -29,10 +29,12 @@ internal sealed class StepConstraints(DocumentReader reader, BulkChange bulkChan
         var size = new StepSize(Documents: 1, decision.Replaced?.Body.Length ?? 0, Taken: 0, released);
         if (decision.Change is not Change.Put put)
         {
+            var freesValues = released > 0 && bulkChange.Operation.WritesDocuments;
             return new StepItem(document, decision.Change)
             {
                 Size = size,
-                MovesValues = released > 0 && bulkChange.Operation.WritesDocuments,
+                IndexedDocument = freesValues ? new IndexedDocument(bulkChange.Query.Collection, document.Id) : null,
+                MovesValues = freesValues,
             };
         }
 
@@ -98,7 +100,7 @@ internal sealed record StepItem(StoredDocument Document, Change? Change)
     /// <summary>Whether the new document does not fit the schema.</summary>
     public bool IsInvalid { get; init; }
 
-    /// <summary>The new document's unique entries; null if it cannot have a conflict.</summary>
+    /// <summary>The new document's unique entries, none for a deletion; null if it affects no conflict.</summary>
     public IndexedDocument? IndexedDocument { get; init; }
 
     /// <summary>Whether the change may take or release a unique value that another change of the request wants.</summary>

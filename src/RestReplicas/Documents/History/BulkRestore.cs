@@ -10,7 +10,10 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.History;
 
-/// <summary>Writes documents of the history again. It reverts no write from outside its scope, and says why it skips a document.</summary>
+/// <summary>
+/// Writes documents of the history again, and deletes those that an undone request has created. It reverts no write from outside its scope,
+/// and says why it skips a document.
+/// </summary>
 public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentReader reader, RestorePointWaiter restorePoints) : BulkOperation
 {
     private const string WrittenAgain = "The document has other content, from a write that is not undone.";
@@ -20,9 +23,8 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
     private static readonly Decision ExpiredAfterChange = Decision.Skip(
         "The document was changed again, and has expired since. To bring it back, undo a period that includes that change.");
 
-    private static readonly Decision NotStored = Decision.Skip(
-        "The document was written between two restore points, so its content at that time is not stored. "
-        + "Correct it by hand: its earlier _versions may lack good writes.");
+    private static readonly Decision ChangedSinceCreation =
+        Decision.Skip("The request has created the document, but it was written again since. Delete it by hand if it must go.");
 
     /// <summary>Null if there is no period.</summary>
     private UndonePeriod? _period;
@@ -39,9 +41,6 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
 
     /// <summary>If only deletions are undone, that is of no use: a holder exists, and so is not changed.</summary>
     public override bool CanChangeInAnyOrder => scope.UndoesWrites;
-
-    /// <summary>Whether the restore begins between two restore points, so that it misses documents that lived only there.</summary>
-    public bool MayBeIncomplete { get; private set; }
 
     /// <summary>Waits until the period is over, because otherwise later writes would be undone, too.</summary>
     public override async ValueTask<WriteResult?> Prepare(Deadline deadline)
@@ -60,10 +59,13 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
         try
         {
             _now = Math.Max(reader.Time, node.Status.View.Time.At(node.Now.Clock));
-            _period = until is null ? null : new UndonePeriod(reader.TimeOf(until), until.Position?.Index);
-            var point = reader.FindRestorePoint(collection: "", at);
-            MayBeIncomplete = request is null && reader.FindGap(at, point) is not null;
-            return request is null ? RefuseBackwards(point) : RefuseUnrecorded(request);
+            var state = reader.FindState(at);
+            if (request is not null)
+            {
+                return RefuseUnrecorded(request);
+            }
+
+            return state.Gap is { } gap ? new DocumentRefusal.NotStored(gap) : FindPeriod(state);
         }
         catch (HistoryGoneException e)
         {
@@ -71,13 +73,13 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
         }
     }
 
-    /// <param name="document">The document as it was.</param>
+    /// <param name="document">The document as it was, or as the undone request has created it.</param>
     public override Decision Decide(string collection, StoredDocument document, WorkBudget work)
     {
         var present = reader.Get(collection, document.Id).Document;
-        if (document.IsUnknown && (present is null || scope.UndoesWrites))
+        if (document.IsCreation && scope.Request is { } request && reader.IsStepOf(request, document.Version.Index))
         {
-            return NotStored;
+            return DecideAboutCreated(collection, document, present);
         }
 
         if (present is null)
@@ -110,7 +112,7 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
         return scope.UndoesWrites ? Decision.Skip(WrittenAgain) : Decision.Keep(WrittenAgain);
     }
 
-    /// <summary>Defines the indexes again that were deleted since the restore point, unless filters select only some documents.</summary>
+    /// <summary>Defines the indexes again that were deleted since the bound, unless filters select only some documents.</summary>
     public override IEnumerable<Change> FinalChanges(DocumentQuery query)
     {
         if (query.Filters.Count > 0)
@@ -134,6 +136,18 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
 
     /// <summary>Such a version is never restored: it would vanish immediately, and take a living document with it.</summary>
     private bool HasExpired(StoredDocument former) => former.ExpiresAt <= _now;
+
+    private static Decision DecideAboutCreated(string collection, StoredDocument created, StoredDocument? present)
+    {
+        if (present is null)
+        {
+            return Decision.NothingToDo;
+        }
+
+        return present.Version == created.Version
+            ? Decision.Write(new Change.Delete(collection, created.Id, new Condition.Unchanged(created.Version)), present)
+            : ChangedSinceCreation;
+    }
 
     private Decision DecideAboutMissing(string collection, StoredDocument former)
     {
@@ -173,12 +187,19 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
             $"No request is known as {request}, so nothing was changed. If it began below cluster level {ClusterLevel.RequestNames}, "
             + "undo its period: send its filter, its Replica-At as .at, and its Replica-Until as .until.");
 
-    /// <summary>The handler has compared the two bounds if they have the same form. A time and a position are compared here.</summary>
-    private DocumentRefusal.Unclear? RefuseBackwards(RestorePoint point)
+    /// <summary>Returns a refusal if the period ends before it begins. The handler has compared two bounds of the same form.</summary>
+    private DocumentRefusal.Unclear? FindPeriod(PastState beginning)
     {
-        var (at, until, _) = scope;
-        var isBackwards = until?.Position is { } end ? end.Index < point.Before.Index : until?.Time <= point.Time;
-        return isBackwards ? new(until!.Parameter, ExplainBackwards(at, until)) : null;
+        if (scope.Until is not { } until)
+        {
+            return null;
+        }
+
+        // A change whose index is unknown was made long before any position that is no restore point.
+        var end = reader.FindState(until);
+        _period = new UndonePeriod(until.Position is null ? until.Time : end.Previous.Time + 1, until.Position?.Index);
+        var isBackwards = (until.Position ?? end.Before)?.Index < beginning.Before?.Index;
+        return isBackwards ? new(until.Parameter, ExplainBackwards(scope.At, until)) : null;
     }
 
     public static string ExplainBackwards(PointInTime at, PointInTime until) =>

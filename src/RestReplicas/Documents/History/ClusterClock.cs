@@ -91,7 +91,8 @@ public sealed class ClusterClock(INodeView node, DocumentReader reader, Document
     {
         try
         {
-            return $"use {bound.Parameter}={reader.FindRestorePoint(collection: "", bound).Before}";
+            var state = reader.FindState(bound);
+            return $"use {bound.Parameter}={state.Before ?? state.Previous.Before}";
         }
         catch (HistoryGoneException)
         {

@@ -6,11 +6,9 @@ using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Documents.History;
 
-/// <summary>Warns of histories that are too short to undo a mistake, and has old versions removed although nobody writes.</summary>
+/// <summary>Counts the histories that are shorter than a day, and has old versions removed although nobody writes.</summary>
 public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterClock clock, HistoryOptions options) : PollingService(Interval)
 {
-    private const int MaxNames = 5;
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     /// <summary>The number of collections whose history was cut to less than a day on this node.</summary>
@@ -26,7 +24,7 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
         try
         {
             var history = reader.ReadHistoryStatus(since: clock.Now - (long)options.UndoTime.TotalMilliseconds);
-            Warn(options.Keep > TimeSpan.Zero ? history.CutCollections : []);
+            ShortHistories = options.Keep > TimeSpan.Zero ? history.CutCollections.Count : 0;
             if (status.Leads && IsOverdue(history))
             {
                 await clock.AdvanceLog(Deadline.After(Interval)).WaitAsync(stopping);
@@ -44,28 +42,12 @@ public sealed class HistoryMonitor(Node node, DocumentReader reader, ClusterCloc
 
     /// <summary>
     /// Whether old versions wait for a log entry before they can be trimmed. Nodes trim by the earlier of their clock and the log's time,
-    /// so that a wrong clock removes nothing. They do so at each new restore point, which takes an entry in a later interval than the last
+    /// so that a wrong clock removes nothing. They do so at each new mark, which takes an entry in a later interval than the last
     /// one.
     /// </summary>
     private bool IsOverdue(HistoryStatus history)
     {
         var now = Math.Min(clock.Now, node.Now.Wall) - RestorePointTable.Interval;
         return history.OldestEnd < now - (long)options.Keep.TotalMilliseconds && reader.Time < now;
-    }
-
-    private void Warn(IReadOnlyList<string> collections)
-    {
-        ShortHistories = collections.Count;
-        if (collections.Count == 0)
-        {
-            node.Warnings.Set(Topics.History, null);
-            return;
-        }
-
-        var names = string.Join(", ", collections.Take(MaxNames)) + (collections.Count > MaxNames ? " and others" : "");
-        var diagnostic = new Diagnostic(
-            $"The history of {names} was cut to less than a day on this node, so earlier mistakes cannot be undone here.",
-            "Give it more disk space: set a larger History:Bytes, or free space on the nodes' disks.");
-        node.Warnings.Set(Topics.History, diagnostic);
     }
 }

@@ -8,12 +8,24 @@ namespace RestReplicas.Model.BulkChanges;
 /// <param name="Conflicts">The documents that were left out because they would break a unique index.</param>
 public readonly record struct BulkCounts(int Changed, int Skipped, int Kept, int Invalid, int Conflicts)
 {
-    public BulkCounts Add(BulkCounts more) => new(
-        Changed + more.Changed, Skipped + more.Skipped, Kept + more.Kept, Invalid + more.Invalid, Conflicts + more.Conflicts);
+    /// <summary>The changed documents that were deleted. An undo both deletes and restores.</summary>
+    public int Deleted { get; init; }
 
-    public BulkCounts Since(BulkCounts start) => new(
-        Changed - start.Changed, Skipped - start.Skipped, Kept - start.Kept, Invalid - start.Invalid, Conflicts - start.Conflicts);
+    public BulkCounts Add(BulkCounts more) => Combine(more, sign: 1);
+
+    public BulkCounts Since(BulkCounts start) => Combine(start, sign: -1);
 
     /// <summary>Whether these counts can have grown from others.</summary>
-    public bool Includes(BulkCounts start) => Since(start) is { Changed: >= 0, Skipped: >= 0, Kept: >= 0, Invalid: >= 0, Conflicts: >= 0 };
+    public bool Includes(BulkCounts start) =>
+        Since(start) is { Changed: >= 0, Skipped: >= 0, Kept: >= 0, Invalid: >= 0, Conflicts: >= 0, Deleted: >= 0 };
+
+    private BulkCounts Combine(BulkCounts other, int sign) => new()
+    {
+        Changed = Changed + (sign * other.Changed),
+        Skipped = Skipped + (sign * other.Skipped),
+        Kept = Kept + (sign * other.Kept),
+        Invalid = Invalid + (sign * other.Invalid),
+        Conflicts = Conflicts + (sign * other.Conflicts),
+        Deleted = Deleted + (sign * other.Deleted),
+    };
 }

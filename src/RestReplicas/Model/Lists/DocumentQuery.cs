@@ -39,16 +39,15 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     public PointInTime? At { get; init; }
 
     /// <summary>
-    /// Whether each document is read as it was exactly at <see cref="At"/>, or left out if that version is not stored. Otherwise, a time
-    /// stands for the last restore point before it, and a position must have a restore point.
+    /// Whether a document is left out if its version at <see cref="At"/> was never stored, as below <see cref="ClusterLevel.AllVersions"/>.
+    /// Otherwise such a state is refused.
     /// </summary>
-    public bool ReadsExactVersions { get; init; }
+    public bool AllowsGap { get; init; }
 
-    /// <summary>Whether the documents that <see cref="ReadsExactVersions"/> leaves out are listed, as far as their ids match.</summary>
-    public bool ListsUnknown { get; init; }
-
-    /// <summary>If not null, the versions that this request has ended are listed. <see cref="At"/> is then its first entry.</summary>
-    public RequestName? EndedBy { get; init; }
+    /// <summary>
+    /// If not null, the versions that this request has ended or created are listed. <see cref="At"/> is then its first entry.
+    /// </summary>
+    public RequestName? ChangedBy { get; init; }
 
     /// <summary>If not null, all stored versions of the document with this id are listed, the newest first.</summary>
     public string? VersionsOf { get; init; }

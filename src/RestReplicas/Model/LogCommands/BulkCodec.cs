@@ -81,10 +81,14 @@ internal static class BulkCodec
         writer.Int(counts.Kept);
         writer.Int(counts.Invalid);
         writer.Int(counts.Conflicts);
+        writer.Int(counts.Deleted);
     }
 
     private static BulkCounts ReadCounts(ByteReader reader) =>
-        new(Changed: reader.Int(), Skipped: reader.Int(), Kept: reader.Int(), Invalid: reader.Int(), Conflicts: reader.Int());
+        new(Changed: reader.Int(), Skipped: reader.Int(), Kept: reader.Int(), Invalid: reader.Int(), Conflicts: reader.Int())
+        {
+            Deleted = reader.Int(),
+        };
 
     private static void Write(ByteWriter writer, Position? step)
     {

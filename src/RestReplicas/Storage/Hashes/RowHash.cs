@@ -14,6 +14,9 @@ internal ref struct RowHash
     /// <summary>Must be increased when the hashed data or the algorithm changes. Digests of different versions are not compared.</summary>
     public const int Version = 3;
 
+    /// <summary>No time and no length has this value.</summary>
+    private const long CreationMark = long.MinValue;
+
     private byte[] _bytes;
     private int _length;
 
@@ -23,11 +26,12 @@ internal ref struct RowHash
         _bytes[_length++] = (byte)table;
     }
 
-    /// <summary>An expiry time and an author are hashed only if there is one, so the hashes of earlier levels stay valid.</summary>
-    public static UInt128 OfDocument(string collection, in ListedDocument document, long? expiresAt = null)
+    /// <summary>An expiry time, a creation and an author are hashed only if present, so the hashes of earlier levels stay valid.</summary>
+    public static UInt128 OfDocument(string collection, in ListedDocument document, long? expiresAt = null, bool isCreation = false)
     {
         var hash = new RowHash('d').Add(collection).Add(document.Id).Add(document.Version).Add(document.UpdatedAt).Add(document.Body);
         hash = expiresAt is { } time ? hash.Add(time) : hash;
+        hash = isCreation ? hash.Add(CreationMark) : hash;
         return (document.Author.IsEmpty ? hash : hash.Add(document.Author)).Finish();
     }
 

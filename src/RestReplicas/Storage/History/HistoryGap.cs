@@ -3,8 +3,8 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Storage.History;
 
 /// <summary>
-/// The entries between two restore points, among which a client's bound lies. The state at the bound is not stored. But a stored version is
-/// exact if it was written before the bound, and ended at or after it.
+/// Below <see cref="ClusterLevel.AllVersions"/>, the entries between two restore points, among which a client's bound lies. The state at
+/// the bound is not stored. But a stored version is exact if it was written before the bound, and ended at or after it.
 /// </summary>
 /// <param name="Next">Null if no restore point follows yet.</param>
 public sealed record HistoryGap(PointInTime Bound, RestorePoint Previous, RestorePoint? Next)
@@ -27,26 +27,6 @@ public sealed record HistoryGap(PointInTime Bound, RestorePoint Previous, Restor
         var last = next is null ? applied : new LogPoint(next.Before.Index - 1, next.Time);
         var earliestTime = last.Index == previous.Before.Index ? last.Time : last.Time - (last.Time % RestorePointTable.Interval);
         return bound.Position is null && bound.Time <= earliestTime ? null : new HistoryGap(bound, previous, next);
-    }
-
-    internal bool FollowsWriteOf(DocumentRow version) => Follows(new LastChange(version.Version.Index, version.UpdatedAt));
-
-    internal bool IsExact(DocumentRow version) =>
-        FollowsWriteOf(version) && !(version.End is { } end && Follows(new LastChange(end.Index, end.Time)));
-
-    /// <summary>
-    /// Whether a version began in the gap after the bound, or ended there before it. The document may then have had a version at the bound
-    /// that is not stored.
-    /// </summary>
-    internal bool LeavesBoundOpen(DocumentRow version)
-    {
-        if (!FollowsWriteOf(version))
-        {
-            return !(version.Version.Index >= Next?.Before.Index);
-        }
-
-        var isGoneBeforeBound = version.IsLastOfGoneDocument && Follows(version.ReadLastChange());
-        return !IsExact(version) && version.End?.Index >= Previous.Before.Index && !isGoneBeforeBound;
     }
 }
 

@@ -36,8 +36,8 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
         """).AsList();
 
     /// <summary>
-    /// Returns one version of each document in a range of ids: the one at the view's restore point, if the view shows one. The caller tells
-    /// the others by <see cref="HistoryView.Shows"/>, after it has counted them as read.
+    /// Returns one version of each document in a range of ids: the one that the view shows, if it shows one. The caller tells the others
+    /// by <see cref="HistoryView.Shows"/>, after it has counted them as read.
     /// </summary>
     /// <param name="from">The first id, in UTF-8.</param>
     /// <param name="to">The id after the last one.</param>
@@ -48,9 +48,9 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
             yield return LastShown(view, _rows.Read(address)) switch
             {
                 null => _rows.Read(address),
-                { } last when view.Steps is { } steps => SeekEnded(last, steps),
-                { } last when view.Gap is { } gap => SeekExact(last, gap),
-                { } last => Seek(last, view.RestorePoint!.Before.Index),
+                { } last when view.Steps is { } steps => SeekChanged(last, steps),
+                { } last when view.State!.Before is { } before => Seek(last, before.Index),
+                { } last => SeekTime(last, view.State.Bound.Time),
             };
         }
     }
@@ -136,14 +136,23 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
     }
 
     /// <summary>
-    /// Returns the newest version that a request has ended and has not written itself: a continuation that is sent twice changes its
-    /// documents twice. If the request has ended no version, returns another one.
+    /// Returns the version that a request has created, or else the newest one that it has ended and has not written itself: below
+    /// <see cref="ClusterLevel.BulkRecords"/>, a part that was sent twice has changed its documents twice. Otherwise returns another one.
     /// </summary>
-    private DocumentRow SeekEnded(DocumentRow last, RequestSteps steps)
+    private DocumentRow SeekChanged(DocumentRow last, RequestSteps steps)
     {
-        var row = Seek(last, steps.Last);
-        while (row.Version.Index >= steps.First && (!steps.HaveEnded(row) || steps.Include(row.Version.Index)))
+        var row = Seek(last, steps.Last + 1);
+        while (row.Version.Index >= steps.First && !steps.HaveCreated(row) && (!steps.HaveEnded(row) || steps.Include(row.Version.Index)))
         {
+            // Skip the versions that others have written and replaced since the step before.
+            var written = row.Version.Index;
+            var step = steps.LastThrough(written);
+            row = Seek(row, step + 1);
+            if (row.Version.Index <= step && row.Version.Index < written)
+            {
+                continue;
+            }
+
             var address = row.Address;
             if (Previous(row) is not { } older)
             {
@@ -156,23 +165,36 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
         return row;
     }
 
-    /// <summary>Returns the exact version at a gap's bound. If none is stored, prefers a version that leaves the bound open.</summary>
-    private DocumentRow SeekExact(DocumentRow last, HistoryGap gap)
+    /// <summary>Follows the trail to the last version that was written before a time. If there is none, returns a later one.</summary>
+    private DocumentRow SeekTime(DocumentRow row, long time)
     {
-        var row = gap.Next is { } next ? Seek(last, next.Before.Index) : last;
-        RowAddress? later = null;
-        while (!gap.FollowsWriteOf(row))
+        while (row.UpdatedAt >= time)
         {
-            later = row.Address;
-            if (Previous(row) is not { } older)
+            var address = row.Address;
+            if (FindEarlier(VersionTrail.Links(row.Meta.Trail), time) is not { } older)
             {
-                return _rows.Read(later.Value);
+                return _rows.Read(address);
             }
 
             row = older;
         }
 
-        return later is null || gap.IsExact(row) || gap.LeavesBoundOpen(row) ? row : _rows.Read(later.Value);
+        return row;
+    }
+
+    /// <summary>Returns the oldest linked version that was not written before a time, or else the previous one.</summary>
+    /// <param name="links">The numbers of the versions, the oldest first.</param>
+    private DocumentRow? FindEarlier(long[] links, long time)
+    {
+        foreach (var number in links)
+        {
+            if (_rows.Find(RowAddress.OfFormer(number)) is { } older && (older.UpdatedAt >= time || number == links[^1]))
+            {
+                return older;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Follows the trail from a version to the one that existed before an entry. If there was none, returns a later one.</summary>

@@ -9,6 +9,9 @@ internal sealed partial class HistoryWriter
     /// <summary>The number of rows that one step reads. It is small, so that the writer soon checks its time limit again.</summary>
     private const int StepRows = 200;
 
+    /// <summary>The history may exceed its limit by this part of the limit, so that not every write is followed by a step.</summary>
+    private const int SlackDivisor = 64;
+
     /// <summary>
     /// For each collection, the number up to which all its versions are removed. It cannot be derived from where the history begins: a
     /// short disk or a damaged version moves that beginning, and leaves the rows before it.
@@ -16,13 +19,17 @@ internal sealed partial class HistoryWriter
     private readonly Dictionary<string, long> _searched = [];
 
     /// <summary>
-    /// For each collection whose oldest versions must stay so that a deletion can be undone, the time until which they stay.
+    /// For each collection whose oldest versions must stay so that a deletion can be undone, the time until which they stay. Only for level
+    /// 8, during the upgrade from 1.0.2776.
     /// </summary>
     private readonly Dictionary<string, long> _protectedUntil = [];
     private bool _isDue;
 
+    /// <summary>The size from which the history is trimmed without waiting for the next interval.</summary>
+    private long _dueAbove = long.MaxValue;
+
     /// <summary>Whether there may be something to trim.</summary>
-    public bool IsDue => _isDue || Bytes > DiskLimit;
+    public bool IsDue => _isDue || Bytes > Math.Min(DiskLimit, _dueAbove);
 
     /// <summary>The size of the whole history. Can be read from any thread.</summary>
     public long Bytes => _sizes.Total;
@@ -41,7 +48,7 @@ internal sealed partial class HistoryWriter
     /// <param name="now">
     /// The time by this node's clock. The log's time is used if it is earlier, so that nothing is removed too early.
     /// </param>
-    /// <param name="others">The number of bytes in the file that are not history.</param>
+    /// <param name="others">The number of bytes in the database that are not history.</param>
     public void Trim(long now, long others)
     {
         now = Math.Min(now, removals.Hidden.Now);
@@ -51,7 +58,10 @@ internal sealed partial class HistoryWriter
             return;
         }
 
-        _isDue = TrimToHardLimit() || TrimToDefaultLimit(now, Math.Max(others, options.LeastDefaultBytes));
+        var limit = FindLimit(now, others);
+        _dueAbove = limit + (limit / SlackDivisor) ?? long.MaxValue;
+        _isDue = TrimTowards(Math.Min(DiskLimit, limit ?? long.MaxValue))
+            || (limit is null && TrimToDefaultLimit(now, Math.Max(others, options.LeastDefaultBytes)));
         _sizes.Write();
     }
 
@@ -156,10 +166,21 @@ internal sealed partial class HistoryWriter
         return versions.Count > 0;
     }
 
-    /// <summary>Takes one step toward the limits of the disk and the settings. Returns false if the history is within them.</summary>
-    private bool TrimToHardLimit()
+    /// <summary>Returns null for the default limit below <see cref="ClusterLevel.AllVersions"/>, which has exceptions.</summary>
+    private long? FindLimit(long now, long others)
     {
-        if (Bytes <= Math.Min(DiskLimit, options.Bytes > 0 ? options.Bytes : long.MaxValue))
+        if (options.Bytes > 0)
+        {
+            return options.Bytes;
+        }
+
+        return _format.HasAllVersions ? HistoryLimit.Update(connection, now, others, Bytes, options.LeastDefaultBytes) : null;
+    }
+
+    /// <summary>Takes one step toward a size. Returns false if the history is within it.</summary>
+    private bool TrimTowards(long limit)
+    {
+        if (Bytes <= limit)
         {
             return false;
         }
@@ -169,12 +190,12 @@ internal sealed partial class HistoryWriter
     }
 
     /// <summary>
-    /// Takes one step toward the default limit. That limit shrinks when documents are deleted, so it spares a collection whose oldest
-    /// versions were deleted lately, and does not count it against the others. Returns false if the history is within the limit.
+    /// Takes one step toward the default limit of level 8. That limit shrinks when documents are deleted, so it spares a collection whose
+    /// oldest versions were deleted lately, and does not count it against the others. Returns false if the history is within the limit.
     /// </summary>
     private bool TrimToDefaultLimit(long now, long limit)
     {
-        if (options.Bytes > 0 || Bytes <= limit)
+        if (Bytes <= limit)
         {
             return false;
         }

@@ -5,8 +5,8 @@ using RestReplicas.Storage.Sqlite;
 namespace RestReplicas.Storage.History;
 
 /// <summary>
-/// Stores the versions of documents that existed at a restore point (PROTOCOL.md, History). Used inside transactions of the writer thread,
-/// from <see cref="ClusterLevel.History"/> on. All nodes have the same restore points, but each trims its own history.
+/// Stores the former versions of documents (PROTOCOL.md, History). Used inside transactions of the writer thread, from
+/// <see cref="ClusterLevel.History"/> on. Each node trims its own history.
 /// </summary>
 internal sealed partial class HistoryWriter(
     SqliteConnection connection, HistoryOptions options, DocumentRow.Writer rows, RemovalTable removals)
@@ -26,6 +26,9 @@ internal sealed partial class HistoryWriter(
     private SqliteStatement? _findFormer;
     private SqliteStatement? _findEmptying;
 
+    /// <summary>Whether a version records that it created its document.</summary>
+    public bool MarksCreations => _format.HasAllVersions;
+
     private bool IsActive => _format.HasHistory;
 
     /// <summary>Whether the history records how a document ended.</summary>
@@ -41,6 +44,7 @@ internal sealed partial class HistoryWriter(
         _sizes.Load(_format, _restorePoints.LastLastingIndex);
         _searched.Clear();
         _protectedUntil.Clear();
+        _dueAbove = long.MaxValue;
         _isDue = IsActive;
     }
 
@@ -92,7 +96,7 @@ internal sealed partial class HistoryWriter(
         }
 
         var trail = metadata.Trail;
-        if (!hasExpired && ExistedAtRestorePoint(row) && Reserve(put.Collection, row.Bytes))
+        if (!hasExpired && IsWanted(row.Version.Index) && Reserve(put.Collection, row.Bytes))
         {
             var number = _nextNumber++;
             rows.CopyToFormer(row.Number, number, metadata, end, isLast: false);
@@ -114,7 +118,7 @@ internal sealed partial class HistoryWriter(
         var metadata = row.Meta;
         var end = EndOf(collection, row);
         var hasExpired = HasExpired(metadata, end);
-        if (!hasExpired && ExistedAtRestorePoint(row) && Reserve(collection, row.Bytes))
+        if (!hasExpired && IsWanted(row.Version.Index) && Reserve(collection, row.Bytes))
         {
             var hasAuthor = end == _entry && !_author.IsEmpty; // an emptying stores its author once
             metadata = hasAuthor ? metadata with { LastChange = end.Index, DeletedBy = _author.Span } : metadata;
@@ -159,7 +163,7 @@ internal sealed partial class HistoryWriter(
             "SELECT number, term, updated_at, CAST(path AS BLOB) FROM indexes WHERE collection = @Collection AND name = @Id",
             new { deletion.Collection, deletion.Id });
         var collection = RestorePoint.IndexesOf(deletion.Collection);
-        if (index.Path is null || index.Number >= _restorePoints.LastIndex || !Reserve(collection, index.Path.Length))
+        if (index.Path is null || !IsWanted(index.Number) || !Reserve(collection, index.Path.Length))
         {
             return;
         }
@@ -229,7 +233,9 @@ internal sealed partial class HistoryWriter(
         return FindFormer(kept) is var (version, _) ? new(VersionTrail.Add(version.Meta.Trail, kept), earlier) : default;
     }
 
-    private bool ExistedAtRestorePoint(in DocumentRow.Header row) => row.Version.Index < _restorePoints.LastIndex;
+    /// <summary>Below <see cref="ClusterLevel.AllVersions"/>, a version is stored only if it existed at a restore point.</summary>
+    /// <param name="written">The index of the entry that wrote the version.</param>
+    private bool IsWanted(long written) => _format.HasAllVersions || written < _restorePoints.LastIndex;
 
     /// <summary>Below <see cref="ClusterLevel.ExactUndo"/>, a version also counts as expired if its collection was emptied first.</summary>
     private bool HasExpired(in DocumentRow.Metadata metadata, LogPoint end) => metadata.ExpiresAt <= (RecordsEnds ? end.Time : _entry.Time);

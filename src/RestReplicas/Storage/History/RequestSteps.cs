@@ -57,6 +57,15 @@ internal sealed class RequestSteps(SqliteConnection connection, RequestName requ
 
     public bool HaveEnded(DocumentRow version) => version.End is { } end && Include(end.Index);
 
+    public bool HaveCreated(DocumentRow version) => version.Meta.IsCreation && Include(version.Version.Index);
+
+    /// <summary>Returns the index of the last entry up to an index, which must not be lower than <see cref="First"/>.</summary>
+    public long LastThrough(long index)
+    {
+        using var find = connection.Rent($"SELECT idx {OfRequest} AND idx <= ?3 ORDER BY idx DESC LIMIT 1");
+        return request.HasSteps && find.Bind(1, First).Bind(2, request.First.Term.Value).Bind(3, index).Step() ? find.Long(0) : First;
+    }
+
     private static long ReadLast(SqliteConnection connection, Position first)
     {
         using var find = connection.Rent($"SELECT idx {OfRequest} ORDER BY idx DESC LIMIT 1");

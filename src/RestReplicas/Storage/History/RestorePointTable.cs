@@ -6,7 +6,8 @@ namespace RestReplicas.Storage.History;
 /// <summary>
 /// Chooses the restore points and stores them (PROTOCOL.md, History). The choice depends only on the log, so all nodes have the same
 /// ones. Lasting restore points are in the table <c>moments</c>. Of the others, in <c>brief_moments</c>, only the newest are kept, and
-/// backups have none.
+/// backups have none. From <see cref="ClusterLevel.AllVersions"/> on, there is only a lasting one for each interval. The other choices
+/// serve level 8, during the upgrade from 1.0.2776, and the replay of earlier logs.
 /// </summary>
 /// <param name="maxBrief">The number of brief restore points that are kept.</param>
 internal sealed class RestorePointTable(SqliteConnection connection, long maxBrief)
@@ -27,6 +28,10 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
     private const int StepRows = 200;
 
     private bool _isExact;
+    private bool _hasAllVersions;
+
+    /// <summary>Whether the next entry is the first one from which all versions are stored.</summary>
+    private bool _beginsAllVersions;
     private long _lastTime;
     private long _briefOrdinal;
     private Activity _activity;
@@ -41,10 +46,16 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
     /// <summary>The index of the entry after the last lasting restore point; 0 if there is none.</summary>
     public long LastLastingIndex { get; private set; }
 
+    /// <summary>Returns the index from which every state is stored whole; null below <see cref="ClusterLevel.AllVersions"/>.</summary>
+    public static long? ReadCompleteFrom(SqliteConnection connection) =>
+        FileFormat.Of(connection).HasAllVersions ? connection.QuerySingleOrDefault<long?>("SELECT idx FROM all_versions") : null;
+
     /// <summary>Loads the values from the file, also after a rollback.</summary>
     public void Load(FileFormat format)
     {
         _isExact = format.HasExactUndo;
+        _hasAllVersions = format.HasAllVersions;
+        _beginsAllVersions = _hasAllVersions && ReadCompleteFrom(connection) is null;
         var lasting = format.HasHistory
             ? connection.QueryFirstOrDefault<(long Index, long Time)>("SELECT idx, timestamp FROM moments ORDER BY idx DESC LIMIT 1")
             : default;
@@ -68,14 +79,15 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
     public bool Begin(Entry entry, long before, Command? command)
     {
         var intervals = (entry.Timestamp / Interval) - (before / Interval);
+        if (_hasAllVersions)
+        {
+            return Mark(entry, before, isNewInterval: intervals > 0);
+        }
+
         var wasQuiet = _isExact && CountActivity(intervals, command);
         if (LastLastingIndex == 0 || intervals > 0 || ChangesMany(entry, command))
         {
-            _addLasting ??= connection.Prepare("INSERT INTO moments (idx, term, timestamp) VALUES (?1, ?2, ?3)");
-            _addLasting.Bind(1, entry.Index).Bind(2, entry.Term.Value).Bind(3, before).Run();
-            LastLastingIndex = entry.Index;
-            LastIndex = entry.Index;
-            _lastTime = before;
+            AddLasting(entry, before);
             return true;
         }
 
@@ -126,6 +138,32 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
         return (first, removed == StepRows);
     }
 
+    private bool Mark(Entry entry, long before, bool isNewInterval)
+    {
+        if (!isNewInterval && !_beginsAllVersions)
+        {
+            return false;
+        }
+
+        if (_beginsAllVersions)
+        {
+            connection.Execute("INSERT INTO all_versions VALUES (1, @Index)", new { entry.Index });
+            _beginsAllVersions = false;
+        }
+
+        AddLasting(entry, before);
+        return true;
+    }
+
+    private void AddLasting(Entry entry, long before)
+    {
+        _addLasting ??= connection.Prepare("INSERT INTO moments (idx, term, timestamp) VALUES (?1, ?2, ?3)");
+        _addLasting.Bind(1, entry.Index).Bind(2, entry.Term.Value).Bind(3, before).Run();
+        LastLastingIndex = entry.Index;
+        LastIndex = entry.Index;
+        _lastTime = before;
+    }
+
     private bool ChangesMany(Entry entry, Command? command)
     {
         if (_isExact)
@@ -149,7 +187,7 @@ internal sealed class RestorePointTable(SqliteConnection connection, long maxBri
         var wasQuiet = _activity is { Previous: <= QuietEntries, Current: <= QuietEntries };
         var isOfLeader =
             command?.Changes is [Change.RemoveHidden or ConstraintChange.CheckUniqueIndex or ConstraintChange.RemoveUniqueEntries, ..];
-        var isOfClient = !isOfLeader && command?.Changes is not (null or [Change.Check or Change.AdvanceRecord]);
+        var isOfClient = !isOfLeader && command?.Changes is not (null or [Change.Check]);
         if (isOfClient && _activity.Current <= QuietEntries)
         {
             _activity = _activity with { Current = _activity.Current + 1 };

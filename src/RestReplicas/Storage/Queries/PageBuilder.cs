@@ -1,10 +1,9 @@
-using RestReplicas.Storage.History;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Queries;
 
 /// <summary>Takes the matches of a query in their order: it skips those of the offset, and keeps a page of the others.</summary>
-internal sealed class PageBuilder(DocumentQuery query, HistoryView? view, long maxBytes)
+internal sealed class PageBuilder(DocumentQuery query, long maxBytes)
 {
     private long _bytes;
 
@@ -45,7 +44,7 @@ internal sealed class PageBuilder(DocumentQuery query, HistoryView? view, long m
         }
 
         var stored = row.ToDocument(document);
-        Items.Add(view?.IsUnknown(row) == true ? stored with { IsUnknown = true } : stored);
+        Items.Add(stored);
         Matches++;
         return true;
     }

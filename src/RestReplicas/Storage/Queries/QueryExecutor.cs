@@ -63,7 +63,7 @@ internal sealed partial class QueryExecutor : IDisposable
         _counter = new(connection, query.Collection, _budget);
         _planner = new(query, FactsOf(query.Collection, distrusted));
         _examiner = new(query, view, hidden, _budget);
-        _page = new(query, view, maxPageBytes);
+        _page = new(query, maxPageBytes);
     }
 
     private QueryCost Cost => new(_budget.Rows, _plan.IndexNames ?? _earlierIndexes);

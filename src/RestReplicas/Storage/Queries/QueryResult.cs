@@ -6,11 +6,8 @@ namespace RestReplicas.Storage.Queries;
 /// <summary>The result of a list request. A closed set.</summary>
 public abstract record QueryResult(QueryCost Cost)
 {
-    /// <summary>The restore point that was read; null for the present.</summary>
-    public RestorePoint? At { get; init; }
-
-    /// <summary>If not null, the query has read the exact versions at this gap's bound, in place of the restore point.</summary>
-    public HistoryGap? Gap { get; init; }
+    /// <summary>The state that was read; null for the present.</summary>
+    public PastState? At { get; init; }
 
     /// <summary>The reason why the page is short, its count inexact, or the query refused; null if the answer is whole.</summary>
     public QueryStop? Stop { get; init; }

@@ -72,8 +72,6 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
 
     public void Dispose() => _evaluator.Dispose();
 
-    private static bool IsOnlyOnId(Filter filter) => filter.Leaves.All(leaf => leaf is Filter.Field field && field.Path == FieldPath.Id);
-
     private static bool IsAmong(ReadOnlySpan<byte> key, IReadOnlyList<byte[]> keys)
     {
         for (var i = 0; i < keys.Count; i++)
@@ -95,11 +93,6 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
         }
 
         _evaluator.Budget.Refill(query.DocumentWork);
-        if (query.ListsUnknown && view?.IsUnknown(row) == true)
-        {
-            return _evaluator.MeetsAll([.. query.Filters.Where(IsOnlyOnId)], document);
-        }
-
         var matches = !_required.RulesOut(document.Body) && _evaluator.MeetsAll(query.Filters, document);
         budget.CountWork(query.DocumentWork - _evaluator.Budget.Remaining);
         if (_evaluator.Budget.IsSpent && IsVisible(row))

@@ -7,23 +7,23 @@ using RestReplicas.Storage.State;
 
 namespace RestReplicas.Storage.Reader;
 
-// Questions about the history. Most are lists at a restore point.
+// Questions about the history. Most are lists of an earlier state.
 public sealed partial class DocumentReader
 {
     private static readonly QueryLimits OneDocument = new(Documents: 1, Rows: 1, Bytes: 1);
     private static readonly QueryLimits AllIndexes = new(Documents: IndexTable.MaxIndexes, Rows: 100_000, Bytes: 1 << 20);
 
     /// <summary>Returns a document as it was exactly at a time or position.</summary>
-    /// <returns>With the document, a position at which it was the same; null if none is known.</returns>
+    /// <returns>With the document, a bound at which it was the same; null if none is known.</returns>
     /// <exception cref="HistoryGapException">The document may have had a version that is not stored.</exception>
-    public (Position Applied, Position? At, StoredDocument? Document) Get(
+    public (Position Applied, string? At, StoredDocument? Document) Get(
         string collection, string id, PointInTime at, CancellationToken cancelled)
     {
-        var (applied, found) = List(OnlyId(ListAt(collection, at, OneDocument), id) with { ReadsExactVersions = true }, cancelled);
+        var (applied, found) = List(OnlyId(ListAt(collection, at, OneDocument), id) with { AllowsGap = true }, cancelled);
         var document = found is QueryResult.Page { Items: [var only] } ? only : null;
-        if (found.Gap is not { } gap)
+        if (found.At!.Gap is not { } gap)
         {
-            return (applied, found.At!.Before, document);
+            return (applied, found.At.Name, document);
         }
 
         var wasGone = document is null && FindEnd(collection, id, applied) is { } end && gap.Follows(end.LastChange);
@@ -33,25 +33,21 @@ public sealed partial class DocumentReader
         }
 
         Position? sameAt = document?.Version < gap.Previous.Before ? gap.Previous.Before : null;
-        return (applied, at.Position ?? sameAt, document);
+        return (applied, (at.Position ?? sameAt)?.ToString(), document);
     }
 
     /// <summary>Returns the document with an id if a query has it, on any of its pages.</summary>
     public StoredDocument? FindMatch(DocumentQuery query, string id) =>
         List(OnlyId(query, id), CancellationToken.None).Result is QueryResult.Page { Items: [var document] } ? document : null;
 
-    /// <inheritdoc cref="RestorePoint.Find"/>
-    /// <param name="collection">Empty for no collection in particular.</param>
-    public RestorePoint FindRestorePoint(string collection, PointInTime at) =>
-        Read((reader, _) => RestorePoint.Find(reader.Connection, at, collection));
+    /// <inheritdoc cref="PastState.Find"/>
+    /// <summary>Finds an earlier state, of no collection in particular.</summary>
+    public PastState FindState(PointInTime at) =>
+        Read((reader, state) => PastState.Find(reader.Connection, at, collection: "", LastEntryOf(state)));
 
-    /// <inheritdoc cref="HistoryGap.Find"/>
-    public HistoryGap? FindGap(PointInTime bound, RestorePoint previous) =>
-        Read((reader, state) => HistoryGap.Find(reader.Connection, bound, previous, LastEntryOf(state)));
-
-    /// <summary>Whether this node can read a collection at a restore point.</summary>
-    public bool HasRestorePoint(string collection, PointInTime at) => Read((reader, state) =>
-        state.Format.HasHistory && RestorePoint.TryFind(reader.Connection, at, collection) is not null);
+    /// <summary>Whether this node can read a collection as it was at a bound.</summary>
+    public bool HasState(string collection, PointInTime at) => Read((reader, state) =>
+        state.Format.HasHistory && PastState.TryFind(reader.Connection, at, collection, LastEntryOf(state)) is not null);
 
     /// <summary>Whether the entry at an index is known to belong to a request.</summary>
     public bool IsStepOf(RequestName request, long index) =>
@@ -70,11 +66,6 @@ public sealed partial class DocumentReader
     public HistoryStatus ReadHistoryStatus(long since) =>
         Read((reader, state) => HistoryStatus.Read(reader.Connection, since, lastEntry: state.Hidden.Now));
 
-    /// <summary>
-    /// Returns the time of a bound. For a position, that is the first millisecond after the last restore point before it.
-    /// </summary>
-    public long TimeOf(PointInTime at) => at.Position is null ? at.Time : FindRestorePoint(collection: "", at).Time + 1;
-
     /// <inheritdoc cref="HistoryReader.FindEnd"/>
     public DocumentEnd? FindEnd(string collection, string id, Position version) => Read((reader, state) =>
     {
@@ -82,11 +73,16 @@ public sealed partial class DocumentReader
         return history.FindEnd(id, version, state.Hidden.Now);
     });
 
-    /// <summary>Returns the collections that had documents at a restore point.</summary>
+    /// <summary>Returns the collections that had documents in an earlier state.</summary>
     public (Position Applied, FormerCollections Result) Collections(PointInTime at, QueryLimits limits, CancellationToken cancelled) =>
         Read((reader, state) =>
         {
-            var point = RestorePoint.Find(reader.Connection, at, collection: "");
+            var point = PastState.Find(reader.Connection, at, collection: "", LastEntryOf(state));
+            if (point.Gap is { } gap)
+            {
+                throw new HistoryGapException(gap);
+            }
+
             var hidden = HiddenIn(state);
             var deadline = Deadline.After(limits.Time);
             var rowsLeft = limits.Rows ?? long.MaxValue;
@@ -95,7 +91,7 @@ public sealed partial class DocumentReader
             var isCut = false;
             foreach (var (name, first) in HistoryReader.Collections(reader.Connection))
             {
-                if (first > point.Before.Index)
+                if (first > point.FirstNeeded)
                 {
                     found.Add((name, null));
                     continue;
@@ -122,7 +118,7 @@ public sealed partial class DocumentReader
         });
 
     /// <summary>
-    /// Returns the known indexes that a collection had at a restore point and does not have at present. The id of each is its name, and its
+    /// Returns the known indexes that a collection had at a bound and does not have at present. The id of each is its name, and its
     /// body is its path.
     /// </summary>
     public IEnumerable<StoredDocument> FormerIndexes(string collection, PointInTime at)
@@ -130,7 +126,7 @@ public sealed partial class DocumentReader
         try
         {
             var present = Indexes(collection).Indexes.Select(index => index.Name).ToHashSet();
-            var query = ListAt(RestorePoint.IndexesOf(collection), at, AllIndexes) with { ReadsExactVersions = true };
+            var query = ListAt(RestorePoint.IndexesOf(collection), at, AllIndexes) with { AllowsGap = true };
             var former = (QueryResult.Page)List(query, CancellationToken.None).Result;
             return former.Items.Where(index => !present.Contains(index.Id));
         }

@@ -5,7 +5,7 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Reader;
 
-// Lists and aggregations, of the present or of a restore point.
+// Lists and aggregations, of the present or of an earlier state.
 public sealed partial class DocumentReader
 {
     // The limits of MeetStoredTimes.
@@ -26,7 +26,7 @@ public sealed partial class DocumentReader
     /// Reads one page of a list. If the bodies would exceed <see cref="StorageOptions.MaxPageBytes"/>, the page has fewer documents than
     /// its limit, but at least one.
     /// </summary>
-    /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
+    /// <exception cref="HistoryGoneException">The query is for a state that is no longer stored.</exception>
     public (Position Applied, QueryResult Result) List(DocumentQuery query, CancellationToken cancelled) =>
         List(query, queryKey: default, cancelled);
 
@@ -52,7 +52,7 @@ public sealed partial class DocumentReader
             result = ties.Check(sorted);
         }
 
-        return (applied, result with { At = view?.RestorePoint, Gap = view?.Gap });
+        return (applied, result with { At = view?.State });
 
         QueryResult ReadMore(DocumentQuery more, ReadOnlyMemory<byte> key)
         {
@@ -63,14 +63,14 @@ public sealed partial class DocumentReader
 
     /// <summary>Adds up one page of the documents that match. The query must be in the order of ids.</summary>
     /// <param name="create">Creates an empty aggregation.</param>
-    /// <exception cref="HistoryGoneException">The query is for a restore point that is no longer stored.</exception>
-    public (Position Applied, RestorePoint? At, AggregationPage<T> Result) Aggregate<T>(
+    /// <exception cref="HistoryGoneException">The query is for a state that is no longer stored.</exception>
+    public (Position Applied, PastState? At, AggregationPage<T> Result) Aggregate<T>(
         DocumentQuery query, Func<T> create, CancellationToken cancelled)
         where T : IAggregation
     {
         MeetStoredTimes(query, cancelled);
         var (applied, view, page) = Execute(query, executor => executor.Aggregate(create()), cancelled);
-        return (applied, view?.RestorePoint, page);
+        return (applied, view?.State, page);
     }
 
     /// <summary>
@@ -114,12 +114,12 @@ public sealed partial class DocumentReader
     private static ListName? NameOfSort(DocumentQuery query, ReadOnlySpan<byte> queryKey, HistoryView? view)
     {
         var isLaterSortedPage = query is { After: not null, Order.IsById: false, VersionsOf: null };
-        if (queryKey.IsEmpty || !isLaterSortedPage || query.UsesSchema || view is { Gap: not null } or { Steps: not null })
+        if (queryKey.IsEmpty || !isLaterSortedPage || query.UsesSchema || view is { State.Gap: not null } or { Steps: not null })
         {
             return null;
         }
 
-        return new(Convert.ToHexString(SHA256.HashData(queryKey)), query.Order.Instants, view?.RestorePoint?.Before);
+        return new(Convert.ToHexString(SHA256.HashData(queryKey)), query.Order.Instants, view?.State?.Name);
     }
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>

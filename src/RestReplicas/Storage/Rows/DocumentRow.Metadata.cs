@@ -14,7 +14,7 @@ internal readonly partial struct DocumentRow
     /// extended form:  hash (16), flags (1), the parts that the flags name, trail.
     /// </code>
     /// The first flag is always set, which no time does. The extended form is written only for an author or a deletion, from
-    /// <see cref="ClusterLevel.Authors"/> on, or for an earlier life.
+    /// <see cref="ClusterLevel.Authors"/> on, or for an earlier life or a creation.
     /// </summary>
     public readonly ref struct Metadata
     {
@@ -39,6 +39,9 @@ internal readonly partial struct DocumentRow
 
             /// <summary>The number of its last version (8), and the time of its end (8).</summary>
             EarlierLife = 32,
+
+            /// <summary>Has no bytes.</summary>
+            Creation = 64,
         }
 
         /// <summary>
@@ -51,6 +54,9 @@ internal readonly partial struct DocumentRow
 
         /// <summary>Who wrote the version, in UTF-8; empty if that is unknown.</summary>
         public ReadOnlySpan<byte> Author { get; init; }
+
+        /// <summary>Whether the version created its document. False below <see cref="ClusterLevel.AllVersions"/>. It is hashed.</summary>
+        public bool IsCreation { get; init; }
 
         /// <summary>The links to the earlier versions (<see cref="VersionTrail"/>).</summary>
         public ReadOnlySpan<byte> Trail { get; init; }
@@ -98,7 +104,7 @@ internal readonly partial struct DocumentRow
             Span<byte> blob = stackalloc byte[PlainLength + (3 * sizeof(long)) + 3 + Author.Length + DeletedBy.Length + Trail.Length];
             BinaryPrimitives.WriteUInt128BigEndian(blob, Hash);
             var rest = blob[HashColumn.Size..];
-            if (!Author.IsEmpty || LastChange is not null || IsIdReused || EarlierLife is not null)
+            if (!Author.IsEmpty || LastChange is not null || IsIdReused || IsCreation || EarlierLife is not null)
             {
                 rest = WriteParts(rest);
             }
@@ -135,6 +141,7 @@ internal readonly partial struct DocumentRow
                 EarlierLife = parts.HasFlag(Parts.EarlierLife) ? new EarlierLife(ReadNumber(ref rest), ReadNumber(ref rest)) : null,
                 HasExpired = parts.HasFlag(Parts.Expired),
                 IsIdReused = parts.HasFlag(Parts.IdReused),
+                IsCreation = parts.HasFlag(Parts.Creation),
                 Trail = rest,
             };
         }
@@ -172,6 +179,7 @@ internal readonly partial struct DocumentRow
             var parts = Parts.Extended;
             parts |= HasExpired ? Parts.Expired : 0;
             parts |= IsIdReused ? Parts.IdReused : 0;
+            parts |= IsCreation ? Parts.Creation : 0;
             var rest = into[1..];
             if (ExpiresAt is { } time)
             {

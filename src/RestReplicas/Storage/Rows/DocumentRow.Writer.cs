@@ -29,8 +29,13 @@ internal readonly partial struct DocumentRow
         private SqliteStatement? _deleteFormer;
 
         /// <summary>Returns the metadata of a new version, with its hash and without a trail.</summary>
-        public static Metadata MetadataOf(string collection, in ListedDocument document, long? expiresAt) =>
-            new() { Hash = RowHash.OfDocument(collection, document, expiresAt), ExpiresAt = expiresAt, Author = document.Author };
+        public static Metadata MetadataOf(string collection, in ListedDocument document, long? expiresAt, bool isCreation = false) => new()
+        {
+            Hash = RowHash.OfDocument(collection, document, expiresAt, isCreation),
+            ExpiresAt = expiresAt,
+            Author = document.Author,
+            IsCreation = isCreation,
+        };
 
         /// <summary>Returns the number of the new row.</summary>
         public long Insert(string collection, in ListedDocument document, in Metadata metadata)

@@ -137,7 +137,7 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
     public bool MatchesHash(string collection, in ListedDocument document)
     {
         var metadata = Meta;
-        return RowHash.OfDocument(collection, document, metadata.ExpiresAt) == metadata.Hash;
+        return RowHash.OfDocument(collection, document, metadata.ExpiresAt, metadata.IsCreation) == metadata.Hash;
     }
 
     /// <summary>Returns the document as filters, sorts and indexes see it, without a copy of its body.</summary>
@@ -158,6 +158,7 @@ internal readonly partial struct DocumentRow(SqliteStatement statement)
         {
             ExpiresAt = metadata.ExpiresAt,
             UpdatedBy = NameOf(metadata.Author),
+            IsCreation = metadata.IsCreation,
             End = End,
             DeletedBy = NameOf(metadata.DeletedBy),
         };

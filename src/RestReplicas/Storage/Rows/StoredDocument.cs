@@ -17,8 +17,8 @@ public sealed record StoredDocument(string Id, Position Version, long UpdatedAt,
     /// <summary>Who deleted a former version; null if it was not deleted, or if that is unknown.</summary>
     public string? DeletedBy { get; init; }
 
-    /// <summary>Whether this version only names a document whose content is unknown (<see cref="DocumentQuery.ListsUnknown"/>).</summary>
-    public bool IsUnknown { get; init; }
+    /// <summary>Whether the version created its document. False if it was written below <see cref="ClusterLevel.AllVersions"/>.</summary>
+    public bool IsCreation { get; init; }
 
     public ListedDocument ToListed() => new(Id, Version, UpdatedAt, Body) { Author = Encoding.UTF8.GetBytes(UpdatedBy ?? "") };
 }

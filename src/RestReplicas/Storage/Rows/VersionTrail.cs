@@ -46,6 +46,18 @@ internal static class VersionTrail
     /// <summary>The number of the previous version; 0 if there is none.</summary>
     public static long Last(ReadOnlySpan<byte> trail) => trail.IsEmpty ? 0 : Read(trail, 1);
 
+    /// <summary>Returns the numbers of all linked versions, the oldest first. The last is that of the previous version.</summary>
+    public static long[] Links(ReadOnlySpan<byte> trail)
+    {
+        var numbers = new long[Math.Max(0, (trail.Length / sizeof(long)) - 1)];
+        for (var i = 0; i < numbers.Length; i++)
+        {
+            numbers[i] = Read(trail, numbers.Length - i);
+        }
+
+        return numbers;
+    }
+
     /// <summary>Returns the oldest linked version that was replaced or removed by this entry or a later one; 0 if there is none.</summary>
     public static long Find(ReadOnlySpan<byte> trail, long index)
     {

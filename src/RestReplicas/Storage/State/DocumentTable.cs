@@ -95,8 +95,9 @@ internal sealed class DocumentTable(
     private static ListedDocument NewVersion(Change.Put put, Entry entry, ReadOnlySpan<byte> author) =>
         new(put.Id, entry.Position, entry.Timestamp, put.Body.Span) { Author = author };
 
-    private static DocumentRow.Metadata MetadataOf(Change.Put put, in ListedDocument document, VersionLinks links) =>
-        DocumentRow.Writer.MetadataOf(put.Collection, document, put.Expiry?.From(document.UpdatedAt)) with
+    private DocumentRow.Metadata MetadataOf(Change.Put put, in ListedDocument document, VersionLinks links, bool creates) =>
+        DocumentRow.Writer.MetadataOf(
+            put.Collection, document, put.Expiry?.From(document.UpdatedAt), creates && history.MarksCreations) with
         {
             Trail = links.Trail,
             EarlierLife = links.EarlierLife,
@@ -138,7 +139,7 @@ internal sealed class DocumentTable(
     private void Replace(Change.Put put, DocumentRow.Header old, in ListedDocument document)
     {
         indexes.Replace(put.Collection, old.Number, document);
-        var metadata = MetadataOf(put, document, history.KeepReplaced(put, old));
+        var metadata = MetadataOf(put, document, history.KeepReplaced(put, old), creates: IsHidden(put, old));
         rows.Replace(old.Number, document, metadata);
         digest.Remove(DigestTable.Documents, old.Number, old.Meta.Hash);
         digest.Add(DigestTable.Documents, old.Number, metadata.Hash);
@@ -152,7 +153,7 @@ internal sealed class DocumentTable(
 
     private void Insert(Change.Put put, in ListedDocument document)
     {
-        var metadata = MetadataOf(put, document, history.LinkToDeleted(put));
+        var metadata = MetadataOf(put, document, history.LinkToDeleted(put), creates: true);
         var number = rows.Insert(put.Collection, document, metadata);
         digest.Add(DigestTable.Documents, number, metadata.Hash);
         _rowNumbers.Add(put.Collection, put.Id, number);

@@ -63,6 +63,14 @@ internal sealed class WriteConnection : IDisposable
     /// <summary>A number that changes while a transaction or a checkpoint makes progress. Can be read from any thread.</summary>
     public int Progress => unchecked(SqliteConnections.StepsOf(_connection)!.Count + (int)(long)Checkpointer.Operations);
 
+    /// <summary>Returns the size of the database without its free pages.</summary>
+    public long ReadUsedBytes()
+    {
+        using var free = _connection.Rent("PRAGMA freelist_count");
+        free.Step();
+        return FileBytes - (free.Long(0) * PageSize);
+    }
+
     /// <summary>Runs a transaction. Unless it commits or fails, the file and all caches are then as they were before.</summary>
     /// <param name="write">The changes. If the disk is full and the reserve can be released, this runs a second time.</param>
     /// <param name="syncs">Whether the commit is durable. It then makes all earlier commits durable, too.</param>

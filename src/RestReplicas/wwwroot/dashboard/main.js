@@ -4,7 +4,7 @@
 import { watchCluster } from './cluster/cluster.js';
 import { readAddress } from './data/address.js';
 import { isAbort } from './data/api.js';
-import { showMoment } from './data/restore-point.js';
+import { showMoment } from './data/moment.js';
 import { showOverview } from './data/overview.js';
 import { heading, notice } from './data/parts.js';
 import { showSidebar } from './data/sidebar.js';

@@ -27,7 +27,7 @@ test('get passes the hint about a version in .at to onHint', async () => {
   const hints = [];
   const store = connect({ onHint: hints.push.bind(hints) });
   const bookings = await tenBookings(store);
-  await store.batch().put(bookings, 'new', {}).execute(); // the state before a batch is always a restore point
+  await store.batch().put(bookings, 'new', {}).execute();
   const version = (await bookings.get('new'))?.version;
   same(await bookings.get('new', { '.at': version }), null);
   same(hints.map(hint => hint.includes('_versions')), [true]);

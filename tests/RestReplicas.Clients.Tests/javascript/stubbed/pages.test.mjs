@@ -138,12 +138,12 @@ test('A change has the position before its batch, unless it is the last change o
   same(changes, ['a 1.1', 'b 1.2', 'c 1.2', 'd 1.3', 'e 1.4', 'f 1.5']);
 });
 
-test('restore names the skipped documents of all steps, and says if documents may be missing', async () => {
+test('restore names the skipped documents of all steps, and counts the deleted ones', async () => {
   const skippedDocuments = ['a', 'b'].map(id => ({ id, reason: 'Why.' }));
   const { books } = stubbed(inTurn(
-    json(200, { restored: 0, skipped: 1, skippedDocuments: [skippedDocuments[0]], mayBeIncomplete: true, next: 'c1' }),
+    json(200, { restored: 0, skipped: 1, skippedDocuments: [skippedDocuments[0]], deleted: 3, next: 'c1' }),
     json(200, { restored: 0, skipped: 1, skippedDocuments: [skippedDocuments[1]], next: null })));
-  same(await books.restore('2026'), { restored: 0, skipped: 2, skippedDocuments, mayBeIncomplete: true });
+  same(await books.restore('2026'), { restored: 0, skipped: 2, skippedDocuments, deleted: 3 });
 });
 
 test('Only the calls that follow next ask for parts', async () => {

@@ -50,7 +50,7 @@ export async function tenBookings(store = connect()) {
  */
 export async function createRestorePoint(store) {
   const markers = newCollection(store);
-  await store.batch().put(markers, 'a', {}).execute(); // the state before a batch is always a restore point
+  await store.batch().put(markers, 'a', {}).execute();
   const [{ updatedAt = '' }] = await toArray(markers.list());
   const time = new Date(Date.parse(updatedAt) + 1);
   await markers.get('a', { '.at': time }); // waits until the log has reached the time

@@ -17,7 +17,8 @@ public sealed class ErasureTests(WebNodeFixture fixture) : IClassFixture<WebNode
     [Fact, Tier(Tier.Full)]
     public async Task Nothing_remains_on_any_node_of_a_document_that_only_the_log_or_one_follower_had()
     {
-        await using var cluster = WebCluster.Empty(3, WebNode.KeepsLeading, ("Storage:LogWindowBytes", "65536"));
+        var withGaps = WebNode.StaysAtLevel(ClusterLevel.AllVersions - 1);
+        await using var cluster = WebCluster.Empty(3, WebNode.KeepsLeading, withGaps, ("Storage:LogWindowBytes", "65536"));
         await cluster.Start("n1", ("History:Keep", "00:00:00"));
         await cluster.Start("n2", ("History:Keep", "00:00:00"));
         var keeper = await cluster.Start("n3");

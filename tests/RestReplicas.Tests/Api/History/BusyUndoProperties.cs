@@ -7,8 +7,8 @@ using RestReplicas.Tests.ReferenceModel.Generated;
 namespace RestReplicas.Tests.Api.History;
 
 /// <summary>
-/// On a cluster with 25 writes a second, most versions are not stored. Reads and undos at random times and positions are compared with a
-/// model that has every version: each document is exact, or is named or refused.
+/// On a cluster with 25 writes a second, reads and undos at random times and positions are compared with a model that has every version.
+/// Each answer is exact. Only below the level that stores every version may it be a refusal.
 /// </summary>
 public sealed class BusyUndoProperties : FolderTest
 {
@@ -21,12 +21,18 @@ public sealed class BusyUndoProperties : FolderTest
     private string _seed = "";
     private int _serial;
 
-    [Fact]
-    public async Task Each_document_is_exact_or_is_named_or_refused()
+    /// <param name="trimsLog">Whether the log lacks the entries that are asked for, so that it cannot translate a time.</param>
+    [Theory]
+    [InlineData(ClusterLevel.AllVersions, false)]
+    [InlineData(ClusterLevel.AllVersions, true)]
+    [InlineData(ClusterLevel.AllVersions - 1, false)]
+    public async Task Each_answer_is_exact_and_only_an_earlier_level_refuses(int level, bool trimsLog)
     {
-        foreach (var seed in Dice.Seeds(TestSelection.IsQuickRun ? 1 : 4))
+        foreach (var seed in Dice.Seeds(TestSelection.IsQuickRun ? 1 : 3))
         {
-            await using var node = await WebNode.StartAlone(Path.Combine(Folder, $"{seed}"), HistoryRequests.LongReadTimeout);
+            (string, string)[] log = trimsLog ? [("Storage:LogWindowBytes", "65536"), ("Storage:LogBytes", "65536")] : [];
+            await using var node = await WebNode.StartAlone(
+                Path.Combine(Folder, $"{seed}"), [HistoryRequests.LongReadTimeout, WebNode.StaysAtLevel(level), .. log]);
             _node = node;
             _dice = new Dice(seed);
             _seed = $"SEED={seed}";
@@ -35,12 +41,15 @@ public sealed class BusyUndoProperties : FolderTest
             for (var round = 0; round < (TestSelection.IsQuickRun ? 10 : 25); round++)
             {
                 await WriteRandomly(60);
+                await (trimsLog && round % 2 == 0 ? TrimLog() : Task.CompletedTask);
                 await CheckReads(DrawBound());
                 await CheckUndo(DrawBound());
             }
         }
 
-        Assert.All(["exact read", "refused read", "restored", "named"], kind => Assert.Contains(kind, _seen));
+        Assert.Contains("exact read", _seen);
+        Assert.Contains("restored", _seen);
+        Assert.Equal((level < ClusterLevel.AllVersions, trimsLog), (_seen.ContainsKey("refusal"), _seen.ContainsKey("named by time")));
     }
 
     private static int? NumberIn(JsonElement document) => document.GetProperty("n").GetInt32();
@@ -65,7 +74,30 @@ public sealed class BusyUndoProperties : FolderTest
         return PointInTime.Parse(_dice.Chance(50) ? $"{write.Position}" : Rfc3339.Of(write.Time - _dice.Below(2)))!;
     }
 
-    private HistoryGap? GapAt(PointInTime bound) => _node.Reader.FindGap(bound, _node.Reader.FindRestorePoint("things", bound));
+    private HistoryGap? GapAt(PointInTime bound) => _node.Reader.FindState(bound).Gap;
+
+    /// <summary>Returns the bound to ask for instead, if the response is a refusal.</summary>
+    private PointInTime? NearestInRefusal(TestResponse response, PointInTime at)
+    {
+        if (response.Status != 422)
+        {
+            return null;
+        }
+
+        Count("refusal");
+        Assert.Equal($"{GapAt(at)!.Previous.Before}", response.IsProblem(422, "no-restore-point").Field("before"));
+        return PointInTime.Parse(response.Field("before")!);
+    }
+
+    private Task TrimLog()
+    {
+        var last = _node.Reader.Applied.Index;
+        return Eventually.Holds(async () =>
+        {
+            await _node.Put("/v1/other/large", $$"""{"text":"{{new string('x', 300_000)}}"}""");
+            return _node.Status.View.Base > last;
+        });
+    }
 
     private void Count(string kind) => _seen[kind] = _seen.GetValueOrDefault(kind) + 1;
 
@@ -116,29 +148,30 @@ public sealed class BusyUndoProperties : FolderTest
         }
 
         var list = await _node.Get($"/v1/things?.at={at.Text}");
-        if (list.Status != 200)
+        if (NearestInRefusal(list, at) is { } nearest)
         {
-            list.IsProblem(422, "no-restore-point");
-            Assert.NotNull(at.Position);
+            await CheckReads(nearest);
             return;
         }
 
-        var shown = at.Position is null ? PointInTime.Parse(list["Replica-At"]!)! : at;
+        var named = PointInTime.Parse(list.Is(200)["Replica-At"]!)!;
+        Count(named.Position is null ? "named by time" : "named by position");
+        var existing = Ids.Where(id => LastWrite(id, at)?.Number is not null).ToList();
         Assert.Equal(
-            Ids.Where(id => LastWrite(id, shown)?.Number is not null).Select(id => Describe(id, shown)),
+            existing.Select(id => Describe(id, at)),
             list.PageItems().Select(item => $"{item.GetProperty("id")}={NumberIn(item.GetProperty("document"))}"));
+        Assert.Equal(Ids.Select(id => Describe(id, at)), Ids.Select(id => Describe(id, named)));
+        var totals = (await _node.Get($"/v1/things/_summary?sum=n&.at={at.Text}")).PageItems();
+        Assert.Equal(existing.Sum(id => LastWrite(id, at)!.Number), existing is [] ? 0 : totals.SumOfTotals("n"));
     }
 
     private async Task CheckRead(string id, PointInTime at)
     {
         var read = await _node.Get($"/v1/things/{id}?.at={at.Text}");
         var request = $"{_seed}: {id} at {at.Text}";
-        if (read.Status == 422)
+        if (NearestInRefusal(read, at) is not null)
         {
-            var gap = GapAt(at)!;
-            Assert.False(IsStored(LastWrite(id, at), gap), $"{request} is refused, although its version is stored");
-            Assert.Equal($"{gap.Previous.Before}", read.IsProblem(422, "no-restore-point").Field("before"));
-            Count("refused read");
+            Assert.False(IsStored(LastWrite(id, at), GapAt(at)!), $"{request} is refused, although its version is stored");
             return;
         }
 
@@ -167,10 +200,16 @@ public sealed class BusyUndoProperties : FolderTest
         var filter = onlyEven ? "&isEven=true" : "";
         var url = $"/v1/things/_restore?.at={at.Text}{end}{filter}";
 
-        var preview = (await _node.Send("POST", $"{url}&preview=true")).Is(200);
-        var undo = (await _node.Send("POST", url)).IsFinishedChange();
+        var preview = await _node.Send("POST", $"{url}&preview=true");
+        var undo = await _node.Send("POST", url);
+        if (NearestInRefusal(undo, at) is { } nearest)
+        {
+            preview.IsProblem(422, "no-restore-point");
+            await CheckUndo(nearest);
+            return;
+        }
 
-        var gap = GapAt(at);
+        undo.IsFinishedChange();
         var named = SkippedIn(undo).ToList();
         Assert.Equal(SkippedIn(preview), named);
         Assert.Equal($"{named.Count}", undo.Field("skipped"));
@@ -185,13 +224,8 @@ public sealed class BusyUndoProperties : FolderTest
             var wanted = isUndone ? then!.Number : last?.Number;
             var actual = stored.TryGetValue(id, out var item) ? NumberIn(item.GetProperty("document")) : null;
             var request = $"{_seed}: {id} is {actual} after {url}, and not {wanted}: {undo.Text}";
-            if (actual != wanted)
-            {
-                Assert.True(actual == last?.Number && gap is not null && !IsStored(then, gap), request);
-                Assert.True(named.Contains(id) || (undo.Field("mayBeIncomplete") == "True" && LivedOnlyIn(gap, id)), request);
-                Count(named.Contains(id) ? "named" : "missing");
-            }
-            else if (actual != last?.Number)
+            Assert.True(actual == wanted, request);
+            if (actual != last?.Number)
             {
                 restored.Add(id);
                 Count("restored");
@@ -204,8 +238,6 @@ public sealed class BusyUndoProperties : FolderTest
             Record(id, Position.Parse(item.GetProperty("version").GetString()!), NumberIn(item.GetProperty("document")));
         }
     }
-
-    private bool LivedOnlyIn(HistoryGap gap, string id) => AtEndsOf(gap, id).All(write => write?.Number is null);
 
     /// <param name="Number">The content; null for a deletion.</param>
     private sealed record Write(string Id, Position Position, long Time, int? Number);

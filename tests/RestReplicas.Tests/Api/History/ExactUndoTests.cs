@@ -128,9 +128,9 @@ public sealed class ExactUndoTests
     }
 
     [Fact]
-    public async Task An_undo_of_a_period_in_a_busy_cluster_does_not_revert_the_deposit_that_was_made_just_before_it()
+    public async Task Below_level_9_an_undo_in_a_busy_cluster_does_not_revert_the_deposit_that_was_made_just_before_it()
     {
-        await using var cluster = await HistoryRequests.StartCluster(1);
+        await using var cluster = await HistoryRequests.StartCluster(1, WebNode.StaysAtLevel(ClusterLevel.AllVersions - 1));
         var node = await cluster.Leader();
         var account = "";
         var mistake = "";
@@ -147,10 +147,7 @@ public sealed class ExactUndoTests
         var refusal = (await node.Get($"/v1/accounts/{account}?.at={mistake}")).IsProblem(422, "no-restore-point");
         (await node.Get($"/v1/accounts?.at={mistake}")).IsProblem(422, "no-restore-point");
         (await node.Get($"/v1/accounts?.at={refusal.Field("before")}")).Is(200);
-        var until = (await node.Put("/v1/busy/last", "{}"))["Replica-Position"];
-        var undo = (await node.Send("POST", $"/v1/accounts/_restore?.at={mistake}&.until={until}&.id={account}")).IsIncomplete();
-
-        Assert.Equal(("0", account), (undo.Field("restored"), undo.SkippedIds));
+        (await node.Send("POST", $"/v1/accounts/_restore?.at={mistake}&.id={account}")).IsProblem(422, "no-restore-point");
         Assert.Equal("-1", (await node.Get($"/v1/accounts/{account}")).Field("n"));
     }
 

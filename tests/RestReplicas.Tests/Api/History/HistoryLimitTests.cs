@@ -43,7 +43,8 @@ public sealed class HistoryLimitTests
         // A refusal names only a node that has answered the leader within a second.
         await Eventually.Holds(async () =>
             (await cut.Send("POST", restore)).IsProblem(410, "history-gone").Field("detail").ContainsAll("POST /cluster/transfer?to=n2"));
-        await cut.Until(status => status.Warnings.Any(warning => warning.Contains("quiet was cut", StringComparison.Ordinal)));
+        await Eventually.Holds(async () => (await cut.Get("/cluster")).Text.Contains("\"shortHistories\":", StringComparison.Ordinal));
+        Assert.DoesNotContain(cut.Status.Warnings, warning => warning.Contains("history", StringComparison.Ordinal));
         Assert.Matches(@"(?m)^restreplicas_history_short [12]$", (await cut.Get("/metrics")).Is(200).Text);
         Assert.Contains("restreplicas_history_short 0", (await cluster["n2"].Get("/metrics")).Text, StringComparison.Ordinal);
 
@@ -52,7 +53,7 @@ public sealed class HistoryLimitTests
 
         await cluster.AdvanceClocks(TimeSpan.FromHours(25));
         await cluster.AdvanceClocks(TimeSpan.FromHours(25));
-        await cut.Until(status => !status.Warnings.Any(warning => warning.Contains("quiet", StringComparison.Ordinal)));
+        await Eventually.Holds(() => cut.Reporter.Describe().ShortHistories is null or 1); // the clock's own collection is cut, too
     }
 
     private static Task Lead(WebCluster cluster, string name) => Eventually.Holds(async () =>

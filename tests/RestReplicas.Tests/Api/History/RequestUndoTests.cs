@@ -60,7 +60,7 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
-    public async Task A_repeated_batch_has_the_same_name_and_its_undo_keeps_the_created_document()
+    public async Task A_repeated_batch_has_the_same_name_and_its_undo_deletes_the_created_document()
     {
         var batch = $$$"""
             {"operations":[{"op":"delete","collection":"{{{_c}}}","id":"d0000"},
@@ -72,7 +72,7 @@ public sealed class RequestUndoTests(WebNodeFixture fixture) : IClassFixture<Web
 
         (await Node.Post($"/v1/{_c}/_restore", $$"""{"request":"{{replay["Replica-Request"]}}"}""")).Is(200);
 
-        Assert.Equal("0,0,0,0,6", await Numbers());
+        Assert.Equal("0,0,0,0", await Numbers());
     }
 
     [Fact]

@@ -14,6 +14,19 @@ internal static class Fixtures
         await TarFile.ExtractToDirectoryAsync(files, folder, overwriteFiles: false, Cancelled);
     }
 
+    /// <summary>A release rounded the time of a list down to a stored state. Today's refusal names that state.</summary>
+    public static async Task<JsonElement> Read(WebNode node, string url, params (string Name, string Value)[] headers)
+    {
+        var response = await node.Get(url, headers);
+        if (response.Status == 422)
+        {
+            var before = response.IsProblem(422, "no-restore-point").Field("before");
+            response = await node.Get($"{url.Split(".at=")[0]}.at={before}", headers);
+        }
+
+        return response.Is(200).Json;
+    }
+
     /// <summary>Compares two responses. A later release may add fields.</summary>
     public static void AssertIncludes(JsonElement expected, JsonElement actual, string path)
     {

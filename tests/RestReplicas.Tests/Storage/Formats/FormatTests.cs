@@ -59,7 +59,7 @@ public sealed class FormatTests : FolderTest
             await using var node = await Start();
             foreach (var read in expected.RootElement.GetProperty("reads").EnumerateObject())
             {
-                Fixtures.AssertIncludes(read.Value, (await node.Get(read.Name)).Is(200).Json, read.Name);
+                Fixtures.AssertIncludes(read.Value, await Fixtures.Read(node, read.Name), read.Name);
             }
         }
     }

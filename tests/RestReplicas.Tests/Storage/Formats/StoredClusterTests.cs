@@ -122,7 +122,7 @@ public sealed class StoredClusterTests : IAsyncDisposable
                 await Eventually.Holds(async () => (await node.Get(read.Name, Key)).Field("state") == "ready");
             }
 
-            Fixtures.AssertIncludes(read.Value, (await node.Get(read.Name, Key)).Is(200).Json, read.Name);
+            Fixtures.AssertIncludes(read.Value, await Fixtures.Read(node, read.Name, Key), read.Name);
         }
     }
 

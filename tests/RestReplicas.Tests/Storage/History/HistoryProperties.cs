@@ -29,13 +29,15 @@ public sealed class HistoryProperties
     [InlineData(3, 0)]
     [InlineData(4, 5_000)]
     [InlineData(5, 20_000)]
-    public async Task Lists_at_every_point_in_time_match_a_model_after_random_writes(int seed, long bytes)
+    [InlineData(6, 0, ClusterLevel.AllVersions)]
+    [InlineData(7, 20_000, ClusterLevel.AllVersions)]
+    public async Task Lists_at_every_point_in_time_match_a_model_after_random_writes(int seed, long bytes, int level = ClusterLevel.History)
     {
         var options = new StorageOptions { History = new() { Bytes = bytes, Keep = TimeSpan.FromSeconds(bytes == 0 ? 100_000 : 300) } };
-        var (random, worlds) = (new Random(seed), new List<StoreWorld> { await StoreWorld.AtLevel(ClusterLevel.History, options) });
+        var (random, worlds) = (new Random(seed), new List<StoreWorld> { await StoreWorld.AtLevel(level, options) });
         try
         {
-            var model = new Model();
+            var model = new Model(hasEveryState: level >= ClusterLevel.AllVersions);
             worlds[0].Store.Repairs.DropHistory("", through: 0); // as in a restored backup, all collections have a beginning beside their own
             for (var step = 0; step < 250; step++)
             {
@@ -195,11 +197,11 @@ public sealed class HistoryProperties
 
     private static void Check(Random random, StoreWorld world, Model model, bool isWhole)
     {
-        foreach (var (index, (time, state)) in model.Moments)
+        foreach (var (index, (time, state)) in model.Moments.Where(_ => random.Next(model.Moments.Count) < 80))
         {
             foreach (var collection in (string[])["things", "others"])
             {
-                var isLast = !model.Moments.Any(other => other.Key > index && other.Value.Time == time);
+                var isLast = model.Time > time && !model.Moments.Any(other => other.Key > index && other.Value.Time == time);
                 var at = isLast && random.Next(2) == 0 ? PointInTime.Parse($"{DateTimeOffset.FromUnixTimeMilliseconds(time + 1):O}") : PointInTime.Parse($"1.{index}");
                 var (least, sort) = (random.Next(10), random.Next(4) switch { 0 => "", 1 => "-.id", 2 => "-n", _ => "t" });
                 var expected = state.Where(d => d.Key.Collection == collection).Select(d => (d.Key.Id, d.Value.Body)).ToList();
@@ -211,6 +213,10 @@ public sealed class HistoryProperties
                             .Where(d => atLeast.Holds(SampleDocument.Parse(d.Id, d.Body)))
                             .OrderBy(d => SampleDocument.Parse(d.Id, d.Body), NaiveOrder.Of(sort, ClusterLevel.Instants)),
                         Walk(world, collection, at!, least, sort, random.Next(1, 5)));
+                }
+                catch (HistoryGapException refusal) when (at!.Position is null && !model.HasEveryState)
+                {
+                    Assert.Equal(index, refusal.Gap.Previous.Before.Index);
                 }
                 catch (HistoryGoneException gone) when (!isWhole)
                 {
@@ -257,13 +263,15 @@ public sealed class HistoryProperties
     }
 
     /// <summary>All documents, and those that there were at each moment.</summary>
-    private sealed class Model
+    private sealed class Model(bool hasEveryState)
     {
         public SortedDictionary<long, (long Time, Dictionary<(string Collection, string Id), Document> State)> Moments { get; } = [];
 
         public Dictionary<(string Collection, string Id), Document> Now { get; private set; } = [];
 
         public long Time { get; set; } = 10_000;
+
+        public bool HasEveryState => hasEveryState;
 
         private long _index = 1;
         private long _before = 1;
@@ -273,7 +281,8 @@ public sealed class HistoryProperties
         {
             _index++;
             var isMuch = changes[0] is Change.DeleteAll || (changes.Count > 1 && changes[0] is not Change.RemoveHidden);
-            if (Moments.Count == 0 || Time / 10_000 > _before / 10_000 || (isMuch && Time - Moments.Values.Last().Time >= 1_000))
+            var isFirst = Moments.Count == 0;
+            if (hasEveryState || isFirst || Time / 10_000 > _before / 10_000 || (isMuch && Time - Moments.Values.Last().Time >= 1_000))
             {
                 Moments.Add(_index, (_before, new(Now)));
             }

@@ -9,15 +9,18 @@ namespace RestReplicas.Tests.Storage.History;
 public sealed class RestorePointTests
 {
     private const long Hour = 3_600_000;
+    private const int LastWithGaps = ClusterLevel.AllVersions - 1;
 
     /// <summary>Restarts in between show that the counts of entries are saved.</summary>
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_restore_point_is_kept_for_every_batch_and_every_10_second_interval_and_under_low_load_for_every_write(int seed)
+    [InlineData(1, LastWithGaps)]
+    [InlineData(2, LastWithGaps)]
+    [InlineData(1, ClusterLevel.AllVersions)]
+    public async Task Each_10_seconds_have_a_restore_point_and_while_versions_are_left_out_so_do_batches_and_rare_writes(
+        int seed, int level)
     {
         var random = new Random(seed);
-        using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
+        using var world = await StoreWorld.AtLevel(level, new() { History = new() { Keep = TimeSpan.FromDays(3650) } });
         var ofClients = new List<long>();
         List<long> expected = [1];
         var index = 1L;
@@ -33,7 +36,7 @@ public sealed class RestorePointTests
                 var isQuiet = ofClients.Count(other => other == interval - 1) <= 100 && ofClients.Count(other => other == interval) <= 100;
                 var command = Draw(random);
                 index++;
-                if (interval > time / 10_000 || isQuiet || command.Kind != CommandKind.Plain)
+                if (interval > time / 10_000 || (level == LastWithGaps && (isQuiet || command.Kind != CommandKind.Plain)))
                 {
                     expected.Add(index);
                 }
@@ -52,13 +55,13 @@ public sealed class RestorePointTests
         }
 
         Assert.Equal(expected, world.Query("SELECT idx FROM moments UNION ALL SELECT idx FROM brief_moments ORDER BY 1"));
-        Assert.InRange(expected.Count, 100, index - 100); // both quiet and busy times were tried
+        Assert.InRange(expected.Count, level == LastWithGaps ? 100 : 5, index - 100); // both quiet and busy times were tried
     }
 
     [Fact]
     public async Task Only_the_newest_restore_points_of_batch_writes_are_kept_while_those_of_bulk_writes_by_filter_do_not_age_out()
     {
-        using var world = await StoreWorld.AtLevel(ClusterLevel.Newest, new() { History = new() { BriefRestorePoints = 5 } });
+        using var world = await StoreWorld.AtLevel(LastWithGaps, new() { History = new() { BriefRestorePoints = 5 } });
         for (var index = 2; index <= 22; index++)
         {
             await world.Run(StoreWorld.Put("a") with { Kind = index == 4 ? CommandKind.BulkChange : CommandKind.Batch }, index);

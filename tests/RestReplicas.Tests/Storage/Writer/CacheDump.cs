@@ -23,7 +23,7 @@ internal static class CacheDump
 
         // Hints and progress, which the file does not have.
         "DocumentTable._rowNumbers", "HistoryWriter._searched", "HistoryWriter._protectedUntil", "HistoryWriter._isDue",
-        "LogStore._sizes", "LogStore._rolledBackTicket",
+        "HistoryWriter._dueAbove", "LogStore._sizes", "LogStore._rolledBackTicket",
 
         // Compared entry by entry.
         "LogStore._unapplied",

@@ -94,7 +94,7 @@ internal sealed class DocumentSample(IReadOnlyList<StoredDocument> documents)
         var all = new DocumentQuery(collection, [], new([]), null)
         {
             At = at,
-            ReadsExactVersions = at is not null, // a restore may begin between two restore points
+            AllowsGap = true, // an undo by name needs no whole state
             Limits = new(rows, rows, MaxBytes, MaxBytes),
         };
         return new(reader.List(all, CancellationToken.None).Result is QueryResult.Page found ? found.Items : []);

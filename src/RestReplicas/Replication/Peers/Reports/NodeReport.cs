@@ -96,6 +96,10 @@ public abstract record NodeReport([property: JsonPropertyOrder(-1)] string Name)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DiskSpace? Space { get; init; }
 
+    /// <summary>The number of collections whose history on this node was cut to less than a day; left out if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ShortHistories { get; init; }
+
     /// <summary>The voters that the node can connect to.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public PeerReach? Reach { get; init; }

@@ -28,7 +28,7 @@ import { parse } from './json.js';
  * @property {string} detail
  * @property {string} [type]
  * @property {string} [parameter]
- * @property {string} [before] the restore point before a state that is not stored
+ * @property {string} [before] the last stored state before one that is not stored
  * @property {string} [index] the unique index that refuses a document
  * @property {string} [holder] the document that has the unique value
  * @property {string[]} [ids] stored documents that break a new unique index

@@ -15,7 +15,7 @@ import { shortId } from '../values/titles.js';
 /** @import { Period } from '../list/bulk.js' */
 
 /**
- * Deletes a version in a batch: a busy cluster keeps the state before a batch, but not that before a single DELETE.
+ * Deletes a version in a batch, because a single DELETE has no name by which it is undone.
  * @param {Page} page
  * @param {Stored} stored
  * @param {Action} action

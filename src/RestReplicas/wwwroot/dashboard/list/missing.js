@@ -16,7 +16,7 @@ import { addConflicts, changeAll, conflictNotice } from './bulk.js';
 /** @import { Conflicts } from './bulk.js' */
 /** @import { DocumentTable } from './table.js' */
 
-/** @typedef {Conflicts & { restorable: string[], isComplete: boolean, mayBeIncomplete?: boolean }} Preview */
+/** @typedef {Conflicts & { restorable: string[], isComplete: boolean }} Preview */
 
 const MAX_COUNTED = 1_000;
 const MAX_NAMED = 12;
@@ -25,9 +25,6 @@ const MAX_NAMED = 12;
 const MAX_FILTERED = 50;
 
 const MAY_ONLY_READ = 'To see which documents are missing today, and to restore them, you need a key that may write.';
-
-const BUSY_THEN = 'The cluster was busy then. The list shows a state from up to ten seconds earlier. A document that '
-  + 'was written in these seconds may not be restorable as it was at that time: look at its history.';
 
 /** @param {Preview} preview */
 const canRestore = ({ restorable, isComplete }) => restorable.length > 0 || !isComplete;
@@ -92,10 +89,9 @@ export class MissingDocuments {
     /** @type {Preview} */
     const preview = { restorable: [], conflicts: 0, conflicting: [], isComplete: false };
     while (reader.mayContinue && preview.restorable.length < MAX_COUNTED) {
-      /** @type {Conflicts & { items: Item[], mayBeIncomplete?: boolean }} */
+      /** @type {Conflicts & { items: Item[] }} */
       const page = await reader.read(MAX_COUNTED);
       preview.restorable.push(...page.items.map(({ id }) => id));
-      preview.mayBeIncomplete ||= page.mayBeIncomplete;
       addConflicts(preview, page);
     }
 
@@ -114,10 +110,8 @@ export class MissingDocuments {
     const { collection, moment = '' } = this.#page;
     const { restorable, conflicts, conflicting, isComplete } = preview;
     const number = restorable.length + conflicts;
-    const busyThen = preview.mayBeIncomplete && make('p', { class: 'quiet' }, BUSY_THEN);
     if (!number && isComplete) {
-      const text = busyThen ? 'No missing document can be restored.' : 'None of these documents is missing today.';
-      replace(this.#comparison, make('p', {}, text), busyThen);
+      replace(this.#comparison, make('p', {}, 'None of these documents is missing today.'));
       return;
     }
 
@@ -136,8 +130,7 @@ export class MissingDocuments {
       make('ul', { class: 'ids', 'aria-label': 'Missing today' },
         links,
         number > MAX_NAMED && make('li', { class: 'quiet' }, `and ${count.format(number - MAX_NAMED)} more`)),
-      obstacle,
-      busyThen);
+      obstacle);
   }
 
   /** Compares again before it asks, because more documents may have been deleted since the page was opened. */
