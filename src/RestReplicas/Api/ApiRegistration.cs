@@ -69,6 +69,7 @@ public static class ApiRegistration
             .AddSingleton<DocumentWriteHandler>()
             .AddSingleton<WriteHints>()
             .AddSingleton<ChangeTail>()
+            .AddSingleton<FeedPageReader>()
             .AddSingleton<ChangeFeedHandler>()
             .AddSingleton<PatchBodyReader>()
             .AddSingleton<IndexHandler>()

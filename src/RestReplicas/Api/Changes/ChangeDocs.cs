@@ -58,7 +58,15 @@ public static class ChangeDocs
         {
             Range = limits => (1, limits.Changes.MaxPageSize),
         },
-        new("include", "query", "document: each change includes the new content of its document.", "document", "document"),
+        new(
+            "include",
+            "query",
+            "document: each change includes the new content of its document. previous: each replacement and deletion includes the "
+            + "content before it, or previousUnknown.",
+            "document",
+            "document",
+            "previous",
+            "document,previous"),
         new(
             "wait",
             "query",
@@ -74,6 +82,22 @@ public static class ChangeDocs
             ServerSentEventWriter.MediaType),
         new(IdFilter.IdParameter, "query", "Returns only the changes of the document with this id.", "edda"),
         new(IdFilter.PrefixParameter, "query", "Returns only the changes of documents whose ids begin with this string.", "acme:"),
+        new(
+            ContentFilter.WhereParameter,
+            "query",
+            "A filter in JSON, as 'where' of _find. Returns only the changes of documents that matched before the change or after it, "
+            + "and those for which the node cannot tell. Each change says which in 'matched'.",
+            """{"status":"paid"}"""),
+        new(
+            "filters",
+            "query",
+            "All other parameters are filters, as in a list: path=value or path[operator]=value. They select changes as .where does. "
+            + "A field with the name of a parameter needs an operator: since[eq]=2020.",
+            """{"status":"paid"}""")
+        {
+            IsOpen = true,
+            Prefilled = "{}",
+        },
     ];
 
     public static readonly RouteDocs All = new("followChanges", "Follow the changes of all collections", Description)

@@ -19,6 +19,7 @@ public sealed class ChangeFeedHandler(
     Node node,
     ReadCoordinator coordinator,
     ChangeTail tail,
+    FeedPageReader pages,
     DocumentReader reader,
     IHostApplicationLifetime lifetime,
     ChangeOptions options,
@@ -33,7 +34,9 @@ public sealed class ChangeFeedHandler(
     public async Task<IResult> Get(string? collection, HttpContext context)
     {
         context.Response.Headers.Vary = "Accept";
-        if (ChangeFeedRequest.Read(context.Request, collection, options, out var problem) is not { } request)
+        var mayHavePattern = context.Request.Query.ContainsKey(ContentFilter.WhereParameter); // compiling one can take long
+        var (request, problem) = mayHavePattern ? await pages.RunOnPool(context, Parse) : Parse();
+        if (request is null)
         {
             return problem!;
         }
@@ -67,6 +70,8 @@ public sealed class ChangeFeedHandler(
                 when request is { Streams: true, Since: { } since } => await Stream(request, since, patience, context),
             _ => answer,
         };
+
+        (ChangeFeedRequest?, Problem?) Parse() => (ChangeFeedRequest.Read(context.Request, collection, options, out var fault), fault);
     }
 
     /// <summary>
@@ -88,8 +93,10 @@ public sealed class ChangeFeedHandler(
             }
             else if (await WaitUntilReached(position, patience, events, cancelled))
             {
-                var revoked = ApiKey.CallerOf(context).Revoked;
-                var stream = new ChangeStream(request, position, node, tail, options, events, log) { Revoked = revoked };
+                var stream = new ChangeStream(context, request, position, node, tail, pages, options, events, log)
+                {
+                    Revoked = ApiKey.CallerOf(context).Revoked,
+                };
                 await stream.Send(scheduler, admission.ClientOf(context), patience, cancelled);
             }
         }
@@ -173,10 +180,10 @@ public sealed class ChangeFeedHandler(
             IsEndless = request.Streams,
             PrefersCurrent = reads.Current && isFirst,
         };
-        return coordinator.Serve(context, requirements, () => ReadPage(request));
+        return coordinator.Serve(context, requirements, () => ReadPage(request, context));
     }
 
-    private (Position Applied, IResult Response) ReadPage(ChangeFeedRequest request)
+    private async ValueTask<(Position Applied, IResult Response)> ReadPage(ChangeFeedRequest request, HttpContext context)
     {
         if (request.Since is not { } since)
         {
@@ -190,7 +197,8 @@ public sealed class ChangeFeedHandler(
         }
 
         var status = node.Status;
-        var page = tail.Read(since, status.Applied.Index);
+        var through = status.Applied.Index;
+        var page = request.Streams ? tail.Read(since, through) : await pages.Read(context, request, since, through);
         return (page.Applied, page.Problem switch
         {
             null => ChangePageHttpResult.Of(page, since, request),

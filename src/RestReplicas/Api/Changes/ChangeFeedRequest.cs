@@ -25,6 +25,15 @@ public sealed record ChangeFeedRequest(
 
     public IdFilter Ids { get; private init; }
 
+    /// <summary>Null if the request has no filter on content.</summary>
+    public ContentFilter? Filter { get; private init; }
+
+    /// <summary>Whether replacements and deletions include the previous content of the documents.</summary>
+    public bool WithPrevious { get; private init; }
+
+    /// <summary>Whether the changes need a <see cref="ChangeExaminer"/>.</summary>
+    public bool IsExamined => WithPrevious || Filter is not null;
+
     /// <summary>Returns null and a problem if the request is not valid.</summary>
     public static ChangeFeedRequest? Read(HttpRequest request, string? collection, ChangeOptions options, out Problem? problem)
     {
@@ -37,9 +46,11 @@ public sealed record ChangeFeedRequest(
         var query = new QueryStringReader(request);
         var since = ReadSince(request, query);
         var limit = (int?)query.Number("limit", 1, options.MaxPageSize, "events");
-        var withDocuments = query.OneOf("include", "document") is not null;
+        var included = ReadInclude(query);
+        var withDocuments = included.Contains("document");
         var wait = streams ? null : query.Milliseconds("wait", TimeSpan.Zero, options.LongestWait);
         var ids = IdFilter.Read(query);
+        var filter = ContentFilter.Read(query);
         problem = query.Finish();
         if (problem is not null)
         {
@@ -50,6 +61,8 @@ public sealed record ChangeFeedRequest(
         return new(collection, since, limit ?? defaultLimit, withDocuments, wait ?? default, streams, ApiKey.Of(request.HttpContext))
         {
             Ids = ids,
+            Filter = filter,
+            WithPrevious = included.Contains("previous"),
         };
     }
 
@@ -86,6 +99,17 @@ public sealed record ChangeFeedRequest(
         Ids.Includes(change.Id)
         && Includes(change.Collection)
         && !(WithDocuments && change is { IsErased: true, Result: not ChangeResult.Deleted });
+
+    private static string[] ReadInclude(QueryStringReader query)
+    {
+        var included = query.Text("include")?.Split(',') ?? [];
+        if (!Array.TrueForAll(included, part => part is "document" or "previous"))
+        {
+            query.Refuse("include", "'include' is document, previous, or both: include=document,previous.");
+        }
+
+        return included;
+    }
 
     /// <summary>Last-Event-ID takes precedence: it has the progress of a browser that reconnects with its original URL.</summary>
     private static Position? ReadSince(HttpRequest request, QueryStringReader query)

@@ -96,7 +96,12 @@ public sealed record ChangeEvent(string Position, IEnumerable<DocumentChange> Ch
             change.ExpiresAt is { } expiry ? Rfc3339.Of(expiry) : null,
             withDocuments && change.Result != ChangeResult.Deleted ? new RawJson(change.Body) : null,
             UpdatedBy: change is { Result: not ChangeResult.Deleted, IsErased: false } ? committed.Author : null,
-            DeletedBy: change is { Result: ChangeResult.Deleted, IsErased: false } ? committed.Author : null)));
+            DeletedBy: change is { Result: ChangeResult.Deleted, IsErased: false } ? committed.Author : null)
+        {
+            Previous = change.Previous is { } previous ? new RawJson(previous) : null,
+            PreviousUnknown = change.IsPreviousUnknown ? true : null,
+            Matched = change.Matched,
+        }));
     }
 
     private static string KindOf(ChangeResult result) => result switch
@@ -125,4 +130,17 @@ public sealed record DocumentChange(
     [property: DataType(DataType.DateTime), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? ExpiresAt,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Document,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? UpdatedBy,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? DeletedBy);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? DeletedBy)
+{
+    /// <summary>The document before a replacement or a deletion; only with <c>include=previous</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public object? Previous { get; init; }
+
+    /// <summary>True in place of <c>previous</c> if this node's history lacks that content, or if it is erased or has expired.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? PreviousUnknown { get; init; }
+
+    /// <summary>Whether the document matched before and after the change; only with a filter on content.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FilterMatch? Matched { get; init; }
+}

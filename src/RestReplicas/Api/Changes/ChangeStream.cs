@@ -12,8 +12,18 @@ namespace RestReplicas.Api.Changes;
 /// </summary>
 /// <param name="at">Only changes after this position are sent.</param>
 internal sealed partial class ChangeStream(
-    ChangeFeedRequest request, Position at, Node node, ChangeTail tail, ChangeOptions options, ServerSentEventWriter events, ILogger log)
+    HttpContext context,
+    ChangeFeedRequest request,
+    Position at,
+    Node node,
+    ChangeTail tail,
+    FeedPageReader pages,
+    ChangeOptions options,
+    ServerSentEventWriter events,
+    ILogger log)
 {
+    private const string EventHasChanged = "An erasure, or the end of a history, has changed an event that was sent in part.";
+
     private FeedPage? _page;
     private int _next; // the index of the page's next event
     private FeedEvent? _event;
@@ -40,12 +50,13 @@ internal sealed partial class ChangeStream(
         {
             while (!_hasEnded)
             {
-                if (_page is null && !tail.Covers(_at))
+                if (_page is null && !request.IsExamined && !tail.Covers(_at))
                 {
                     _logPageTurn ??= await scheduler.LogPages.Take(client, 1, cancelled);
                 }
 
                 await scheduler.WaitForPiece(client, cancelled);
+                _page ??= await Read();
                 Write();
                 await events.Flush(cancelled, LetGo);
                 if (_waits && patience.IsOver)
@@ -83,7 +94,7 @@ internal sealed partial class ChangeStream(
         _waits = false;
         while (!events.IsFull && !_hasEnded)
         {
-            if ((_page ??= Read()) is not { } page)
+            if (_page is not { } page)
             {
                 _hasEnded = true;
             }
@@ -108,7 +119,7 @@ internal sealed partial class ChangeStream(
         var text = change.Text(request.WithDocuments);
         if (_written > 0 && _begun != (change.At, text.Length))
         {
-            throw new TimeoutException("An erasure has changed an event that was sent in part.");
+            throw new TimeoutException(EventHasChanged);
         }
 
         _begun = (change.At, text.Length);
@@ -132,6 +143,17 @@ internal sealed partial class ChangeStream(
     {
         LetGo();
         _at = page.Through;
+        if (_written > 0)
+        {
+            // Nothing may be written before the rest of the event. A later page has it, unless this page has passed it.
+            if (_at.Index >= _begun.At.Index)
+            {
+                throw new TimeoutException(EventHasChanged);
+            }
+
+            return;
+        }
+
         _waits = _at == page.Applied;
         if ((_waits && !_caughtUp) || (_at != _told && UntilHeartbeat == TimeSpan.Zero))
         {
@@ -155,10 +177,14 @@ internal sealed partial class ChangeStream(
         _event = null;
         _logPageTurn?.Dispose();
         _logPageTurn = null;
+        if (request.IsExamined)
+        {
+            pages.Hold(context, bytes: 0);
+        }
     }
 
     /// <summary>Reads the next page. If the stream must end, writes an event with the reason, and returns null.</summary>
-    private FeedPage? Read()
+    private async ValueTask<FeedPage?> Read()
     {
         var why = node.Status.Damage;
         try
@@ -167,21 +193,26 @@ internal sealed partial class ChangeStream(
             {
                 // The first bookmark promises the client that it has all changes that were acknowledged before. So read everything that is
                 // applied. Later pages may come from memory, which may be slightly behind.
-                var page = tail.Read(_at, _caughtUp ? _at.Index : node.Status.Applied.Index);
+                var page = await pages.Read(context, request, _at, _caughtUp ? _at.Index : node.Status.Applied.Index);
                 Revoked.ThrowIfCancellationRequested();
-                if (page.Problem is null)
+                var shortage = request.IsExamined ? pages.Hold(context, page.Events.Sum(change => change.Changes.Bytes)) : null;
+                if (page.Problem is null && shortage is null)
                 {
                     return page;
                 }
 
-                if (page.Problem.Type == Problems.WriteLostType && _written == 0)
+                if (page.Problem?.Type == Problems.WriteLostType && _written == 0)
                 {
                     WriteReset(events, node.Status.Applied);
                     return null;
                 }
 
-                why = $"The log here no longer holds what came after {_at}.";
+                why = shortage?.Detail ?? $"The log here no longer holds what came after {_at}.";
             }
+        }
+        catch (NoTurnException)
+        {
+            why = "This node is too busy to examine the changes. Reconnect with the last id, if possible to another node.";
         }
         catch (DamagedStateException e)
         {

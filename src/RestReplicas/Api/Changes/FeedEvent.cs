@@ -31,6 +31,7 @@ internal sealed class FeedEvent(ChangeSet changes)
     private ArrayBufferWriter<byte> Format(bool withDocuments)
     {
         var size = changes.Changes.Sum(change => BytesPerChange + (withDocuments ? change.Body.Length : 0));
+        size += changes.Changes.Sum(change => change.Previous?.Length ?? 0);
         var text = new ArrayBufferWriter<byte>(size);
         var (name, data) = changes.Emptied is { } collection
             ? ("emptied", new EmptiedEvent(At.ToString(), collection, changes.Author))

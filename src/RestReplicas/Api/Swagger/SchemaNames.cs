@@ -35,6 +35,7 @@ internal static class SchemaNames
         [typeof(BatchToRunOperation)] = "BatchToRunOperation",
         [typeof(ChangeEvent)] = "ChangeEvent",
         [typeof(ChangesBody)] = "Changes",
+        [typeof(FilterMatch)] = "FilterMatch",
         [typeof(CheckResult)] = "CheckResult",
         [typeof(ClusterBody)] = "Cluster",
         [typeof(ClusterNode)] = "ClusterNode",

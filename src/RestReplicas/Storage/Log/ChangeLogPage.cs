@@ -28,7 +28,7 @@ public sealed record ChangeSet(Position At, long UpdatedAt, IReadOnlyList<Commit
     public string? Author { get; init; }
 
     /// <summary>Approximate size in memory, in bytes.</summary>
-    public long Bytes => 128 + Changes.Sum(change => 160L + change.Body.Length);
+    public long Bytes => 128 + Changes.Sum(change => 160L + change.Body.Length + (change.Previous?.Length ?? 0));
 
     /// <summary>The collection that the entry emptied; null if it made other changes.</summary>
     public string? Emptied => Changes is [{ Id: "", Collection: var collection }] ? collection : null;
@@ -44,4 +44,13 @@ public sealed record CommittedChange(string Collection, string Id, ChangeResult 
 {
     /// <summary>Whether the version that was written or deleted is forgotten. The change then has no body and no author.</summary>
     public bool IsErased { get; init; }
+
+    /// <summary>The content before the change; null unless a reader has asked for it, and the history has it.</summary>
+    public byte[]? Previous { get; init; }
+
+    /// <summary>Whether a reader has asked for <see cref="Previous"/> of a replacement or a deletion, and it is not available.</summary>
+    public bool IsPreviousUnknown { get; init; }
+
+    /// <summary>The result of a reader's filter on content; null if the reader has none.</summary>
+    public FilterMatch? Matched { get; init; }
 }

@@ -7,13 +7,11 @@ public sealed class IdFilterTests(WebNodeFixture fixture) : FolderTest, IClassFi
     private WebNode Node => fixture.Node;
 
     [Theory]
-    [InlineData("owner=ann", ".id, .id[prefix]")]
-    [InlineData(".id[in]=a,b", ".id, .id[prefix]")]
     [InlineData(".id=a&.id=b", "more than once")]
     [InlineData(".id=a+b", "%2B")]
     [InlineData(".id[prefix]=", "no value")]
     [InlineData(".id[prefix]=%22%22", "1 to 128")]
-    public async Task Other_filters_and_impossible_values_are_refused(string filter, string advice) =>
+    public async Task Impossible_values_are_refused(string filter, string advice) =>
         (await Node.Get($"/v1/_changes?{filter}")).IsProblem(400, "invalid-request").AssertDetailContains(advice);
 
     [Fact]

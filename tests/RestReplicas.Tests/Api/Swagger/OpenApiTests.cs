@@ -46,7 +46,8 @@ public class OpenApiTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture
     [InlineData("DELETE /v1/{collection}/{id}", "collection,id,acks,timeout,Idempotency-Key,If-Match,Replica-Actor")]
     [InlineData("GET /v1/{collection}/{id}", "collection,id,consistency,maxStaleness,minPosition,timeout,Cache-Control,If-Match,If-None-Match,Accept-Encoding,.at")]
     [InlineData("GET /v1/{collection}", "collection,limit,cursor,sort,fields,filters,Prefer,consistency,maxStaleness,minPosition,timeout,Cache-Control,Accept-Encoding,.at,.offset,.omit")]
-    [InlineData("GET /v1/{collection}/_changes", "collection,since,Last-Event-ID,lastEventId,limit,include,wait,Accept,.id,.id[prefix]")]
+    [InlineData(
+        "GET /v1/{collection}/_changes", "collection,since,Last-Event-ID,lastEventId,limit,include,wait,Accept,.id,.id[prefix],.where,filters")]
     [InlineData("DELETE /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,all,keep,Replica-Actor,filters,Prefer")]
     [InlineData("PATCH /v1/{collection}", "collection,acks,timeout,Idempotency-Key,limit,cursor,Content-Encoding,all,Replica-Actor,filters,Prefer")]
     [InlineData(

@@ -140,7 +140,7 @@ public sealed record QueryRequest(
         return where;
     }
 
-    private static List<GivenFilter> ReadFilters(
+    internal static List<GivenFilter> ReadFilters(
         QueryStringReader query, IReadOnlyList<KeyValuePair<string, string>> rest, FilterRules rules)
     {
         if (rest.Count > MaxFilters)
