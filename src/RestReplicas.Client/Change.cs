@@ -36,7 +36,22 @@ public sealed record Change<T>(
     /// <summary>The author of the deletion, in the same form; null for other changes, and if the document has expired.</summary>
     public string? DeletedBy { get; init; }
 
-    /// <summary>Compares the parameters of the constructor. The expiry and the authors follow from them.</summary>
+    /// <summary>
+    /// The content before a replacement or a deletion, from <see cref="ReplicaCollection{T}.ChangesWithPreviousAsync"/>. It is the default
+    /// of its type for a creation, for other calls, and if <see cref="IsPreviousUnknown"/>.
+    /// </summary>
+    public T? Previous { get; init; }
+
+    /// <summary>
+    /// Whether <see cref="Previous"/> was asked for and is not available: the history lacks it, it is erased or has expired, or the type
+    /// cannot read it.
+    /// </summary>
+    public bool IsPreviousUnknown { get; init; }
+
+    /// <summary>Whether the document matched before and after the change; null unless a query is followed.</summary>
+    public FilterMatch? Matched { get; init; }
+
+    /// <summary>Compares the parameters of the constructor, which identify the change.</summary>
     /// <param name="other">Another change.</param>
     public bool Equals(Change<T>? other) => other is not null && Compared.Equals(other.Compared);
 

@@ -159,17 +159,19 @@ public sealed partial class ReplicaStore : IDisposable
     /// <summary>Returns a <see cref="ChangePage"/> of the changes after a position. Retries until the cluster answers.</summary>
     /// <param name="collection">Null for all collections.</param>
     /// <param name="wait">How long the node may wait for the first change.</param>
+    /// <param name="selection">The filters, and <c>include</c> if the new documents are not enough.</param>
     internal Task<Response> GetChanges(
-        string? collection, string since, TimeSpan wait, CancellationToken cancelled, params QueryParameter[] filters)
+        string? collection, string since, TimeSpan wait, CancellationToken cancelled, params QueryParameter[] selection)
     {
+        var hasInclude = Array.Exists(selection, parameter => parameter.Name == "include");
         var request = new Request(HttpMethod.Get, collection is null ? "/v1/_changes" : $"/v1/{Names.Check(collection)}/_changes")
         {
             Query = new RequestQuery([
                 QueryParameter.Of("since", since),
-                QueryParameter.Of("include", "document"),
+                .. hasInclude ? [] : (QueryParameter[])[QueryParameter.Of("include", "document")],
                 QueryParameter.Of("limit", 1000),
                 QueryParameter.Of("wait", (long)wait.TotalMilliseconds),
-                .. filters,
+                .. selection,
             ]),
             IsPlain = true,
             Wait = wait,

@@ -50,6 +50,8 @@ export interface FeedOptions {
   id?: Id;
   /** Selects the changes of documents whose ids begin with this string. */
   idPrefix?: string;
+  /** Adds previous, or else previousUnknown, to replacements and deletions. */
+  includePrevious?: boolean;
   signal?: AbortSignal;
 }
 
@@ -402,6 +404,10 @@ export interface Change<T> {
   kind: 'created' | 'replaced' | 'deleted';
   /** The new content; undefined if the document was deleted. */
   value?: T;
+  /** With includePrevious, the content before a replacement or a deletion. */
+  previous?: T;
+  /** True in place of previous if the history lacks that content, or if it is erased or has expired. */
+  previousUnknown?: true;
   version: string;
   updatedAt: string;
   expiresAt?: string;
@@ -413,6 +419,9 @@ export interface Change<T> {
 
 /** A change whose kind tells whether it has a value. */
 export type FeedChange<T> = Change<T> & ({ kind: 'created' | 'replaced'; value: T } | { kind: 'deleted' });
+
+/** A change from a query's feed. A document that does not exist matches nothing, and null means that the cluster cannot tell. */
+export type QueryChange<T> = FeedChange<T> & { matched: { before: boolean | null; after: boolean | null } };
 
 /** An object is merged into the document (RFC 7396); an array is a JSON Patch (RFC 6902). */
 export type Patch = object | string;
@@ -745,6 +754,11 @@ export interface ReplicaQuery<T> {
   watch<F extends FieldPath<T> = never, O extends FieldPath<T> = never>(
     options?: WatchOptions & PageShape<T, F> & Omission<O>
   ): AsyncGenerator<Page<Selected<T, F, O>>, void> & WatchState;
+  /**
+   * Like ReplicaCollection.changes, for the documents that matched before their change or after it. matched says which. A change is also
+   * returned if the cluster cannot tell.
+   */
+  changes(options?: FeedOptions): AsyncGenerator<QueryChange<Stored<T>>, void>;
   /** Patches all documents, in steps. If the patch does not fit some, the others are patched, and the call fails with 'incomplete'. */
   patch(
     patch: PatchOf<T>, options?: BulkPatchOptions & Expiry

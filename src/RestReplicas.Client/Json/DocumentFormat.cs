@@ -67,8 +67,11 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
     }
 
     /// <summary>Whether the change has a document that does not meet <see cref="TypeFilter"/>.</summary>
-    public bool IsOfOtherType(DocumentChange change, ReadOnlyMemory<byte> body) =>
-        change.Document is { } json && _subtypes?.Includes(JsonText.Parse(json.Of(body))) == false;
+    public bool IsOfOtherType(DocumentChange change, ReadOnlyMemory<byte> body) => IsOfOtherType(change.Document, body);
+
+    /// <summary>Whether there is a document that does not meet <see cref="TypeFilter"/>.</summary>
+    public bool IsOfOtherType(JsonRange? document, ReadOnlyMemory<byte> body) =>
+        document is { } json && _subtypes?.Includes(JsonText.Parse(json.Of(body))) == false;
 
     /// <exception cref="NotSupportedException">A value would not come back.</exception>
     public ReadOnlyMemory<byte> Write(T document) => document switch

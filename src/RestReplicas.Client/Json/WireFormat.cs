@@ -126,7 +126,10 @@ internal sealed record DocumentChange(
     DateTimeOffset? ExpiresAt,
     JsonRange? Document,
     string? UpdatedBy = null,
-    string? DeletedBy = null);
+    string? DeletedBy = null,
+    JsonRange? Previous = null,
+    bool PreviousUnknown = false,
+    FilterMatch? Matched = null);
 
 /// <summary>MaxDepth allows the deepest documents that a cluster can be configured to accept.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = 1024)]

@@ -53,6 +53,7 @@ export interface Options {
   since?: string;
   id?: string;
   idPrefix?: string;
+  includePrevious?: boolean;
   include?: string;
   method?: string;
   headers?: Record<string, string>;

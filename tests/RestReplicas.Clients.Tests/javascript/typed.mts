@@ -291,3 +291,13 @@ export async function helpersMayBeGeneric<T extends object>(collection: TypedCol
   const found: Stored<T> | undefined = (await collection.where(filter).first())?.value;
   return found;
 }
+
+export async function changesOfAQueryHaveItsType() {
+  const paid = store.typedCollection<Order>('orders').where({ status: 'paid' });
+  for await (const change of paid.changes({ includePrevious: true })) {
+    hasExactly<boolean | null>()(change.matched.before);
+    hasExactly<Order['status'] | undefined>()(change.previous?.status);
+    // @ts-expect-error
+    hasExactly<unknown>()(change.previous?.stauts);
+  }
+}

@@ -61,6 +61,7 @@ const OPTION_CHECKS = {
   since: orNull((value, subject) => value === 0 || value === 'now' ? String(value) : checkVersion(value, subject)),
   id: nameText,
   idPrefix: checkText,
+  includePrevious: among(true, false),
   include: checkText,
   method: checkMethod,
   headers: orNull(checkHeaders),
@@ -142,7 +143,7 @@ export function checkFeedOptions(given) {
     throw invalid(`The option '${missing}'`, undefined, 'Pass a string, or leave the option out for all changes.');
   }
 
-  return checkOptions(record, [...FRESHNESS_OPTIONS, 'since', 'id', 'idPrefix']);
+  return checkOptions(record, [...FRESHNESS_OPTIONS, 'since', 'id', 'idPrefix', 'includePrevious']);
 }
 
 /**

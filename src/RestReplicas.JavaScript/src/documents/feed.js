@@ -1,4 +1,4 @@
-import { withParameters, withQuery } from '../arguments/query.js';
+import { replaceParameter, withParameters, withQuery } from '../arguments/query.js';
 import { cancellableItems } from '../shared/iteration.js';
 import { pause } from '../shared/waiting.js';
 
@@ -11,6 +11,9 @@ const FEED_WAIT = 5_000;
 
 /** @type {Parameter[]} */
 const WHOLE_CHANGES = [['include', 'document'], ['limit', '1000']];
+
+/** A request line has at most 8,192 bytes. The rest is for the path and the feed's other parameters. */
+const MAX_FILTER_LENGTH = 7_500;
 
 /**
  * A browser has six connections to a host over HTTP/1.1, and a feed that waits at a node occupies one. So only two
@@ -39,23 +42,41 @@ export async function readPosition(connection, path, options) {
  * @param {Connection} connection
  * @param {string} path a collection's, or '/v1'
  * @param {Options} options
+ * @param {string} [where] a filter as JSON text
  */
-export function followChanges(connection, path, options) {
-  const generate = (/** @type {AbortSignal} */ signal) => readChanges(connection, path, { ...options, signal });
+export function followChanges(connection, path, options, where) {
+  const extent = extentOf(options, where);
+  const generate = (/** @type {AbortSignal} */ signal) => readChanges(connection, path, { ...options, signal }, extent);
   return cancellableItems(`The feed of ${path}`, options.signal, generate);
+}
+
+/**
+ * Returns the parameters that say what the pages of a feed should have.
+ * @param {Options} options
+ * @param {string | undefined} where
+ */
+function extentOf({ id, idPrefix, includePrevious }, where) {
+  if (where !== undefined && encodeURIComponent(where).length > MAX_FILTER_LENGTH) {
+    throw new TypeError(
+      `The filter is too long for the change feed, which takes ${MAX_FILTER_LENGTH} characters in a URL. `
+      + 'Use fewer values, and test the rest in your program.');
+  }
+
+  const content = includePrevious ? replaceParameter(WHOLE_CHANGES, 'include', 'document,previous') : WHOLE_CHANGES;
+  return withParameters(content, { '.id': id, '.id[prefix]': idPrefix, '.where': where });
 }
 
 /**
  * @param {Connection} connection
  * @param {string} path
  * @param {Options} options
+ * @param {Parameter[]} extent
  * @returns {AsyncGenerator<api.FeedChange<any>, void>}
  */
-async function* readChanges(connection, path, options) {
+async function* readChanges(connection, path, options, extent) {
   // 'now' is no position to continue from: it would skip what happens during a failover, or before a restart.
   const start = options.since ?? 'now';
   let since = start === 'now' ? await readPosition(connection, path, options) : start;
-  const extent = withParameters(WHOLE_CHANGES, { '.id': options.id, '.id[prefix]': options.idPrefix });
   for (;;) {
     const { events, next } = await readEvents(connection, path, since, { ...options, timeout: Infinity }, extent);
     for (const { position, changes } of events) {

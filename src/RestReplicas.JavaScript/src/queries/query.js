@@ -1,6 +1,7 @@
 import { patchText } from '../arguments/json.js';
-import { CALL_OPTIONS, checkOptions, READ_OPTIONS, WRITE_OPTIONS } from '../arguments/options.js';
+import { CALL_OPTIONS, checkFeedOptions, checkOptions, READ_OPTIONS, WRITE_OPTIONS } from '../arguments/options.js';
 import { withParameters } from '../arguments/query.js';
+import { followChanges } from '../documents/feed.js';
 import { readNumberedPage } from '../documents/numbered-pages.js';
 import { readAll } from '../documents/lists.js';
 import { readPage } from '../documents/pages.js';
@@ -115,6 +116,14 @@ export class ReplicaQuery {
   watch(options) {
     const checked = checkOptions(options, QUERY_OPTIONS_OF.watch);
     return watchPage(this.#connection, this.#path, checked, each => this.#page(each), this.#filters);
+  }
+
+  /**
+   * @param {unknown} [options]
+   * @returns {AsyncGenerator<any, void>}
+   */
+  changes(options) {
+    return followChanges(this.#connection, this.#path, checkFeedOptions(options), this.#where() ?? '{}');
   }
 
   /**
