@@ -1,5 +1,6 @@
 using Dapper;
 using RestReplicas.Storage.Rows;
+using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.History;
 
@@ -248,27 +249,28 @@ internal sealed partial class HistoryWriter
     /// <summary>Reads the first versions of all collections with numbers in a range.</summary>
     private List<OldVersion> ReadOldest(long from, long to)
     {
-        var found = connection.Query<(long Number, string Collection, long Bytes, long? Deleted, long EndIndex, long Ended, byte[] Meta)>(
-            """
+        using var row = connection.Rent("""
             SELECT number, collection, length(body), deleted_at, until, ended_at, hash FROM versions
-            WHERE number >= @from AND number < @to ORDER BY number LIMIT @StepRows
-            """,
-            new { from, to, StepRows });
+            WHERE number >= ?1 AND number < ?2 ORDER BY number LIMIT ?3
+            """);
+        row.Bind(1, from).Bind(2, to).Bind(3, StepRows);
         var versions = new List<OldVersion>();
-        foreach (var row in found)
+        while (row.Step())
         {
-            var deletedAt = row.Deleted ?? 0;
-            if (row.EndIndex < VersionTrail.IndexOf(row.Number))
+            var number = row.Long(0);
+            var deletedAt = row.Long(3);
+            var endedAt = row.Long(5);
+            if (row.Long(4) < VersionTrail.IndexOf(number))
             {
-                deletedAt = row.Ended; // its collection was emptied before the entry that replaced or removed its row
+                deletedAt = endedAt; // its collection was emptied before the entry that replaced or removed its row
             }
-            else if (DocumentRow.Metadata.Parse(row.Meta).IsIdReused)
+            else if (DocumentRow.Metadata.Parse(row.Blob(6)).IsIdReused)
             {
                 // Versions that were not stored may lie between its end and the deletion.
-                deletedAt = Math.Max(deletedAt, row.Ended + RestorePointTable.Interval);
+                deletedAt = Math.Max(deletedAt, endedAt + RestorePointTable.Interval);
             }
 
-            versions.Add(new(row.Number, row.Collection, row.Bytes, deletedAt));
+            versions.Add(new(number, Collection: row.Text(1), Bytes: row.Long(2), deletedAt));
         }
 
         return versions;
