@@ -28,12 +28,13 @@ public sealed record ContentFilter(IReadOnlyList<Filter> OnId, IReadOnlyList<Fil
     private static readonly (string[] Names, string Advice)[] Mistakes =
     [
         (["where", "filter", "filters", "selector"], $"A filter in JSON is named '{WhereParameter}'."),
-        (["after", "from", "next", "position", "offset"], "Send the position as 'since'."),
-        (["document", "previous", "include_docs"], "Add content with include=document,previous."),
+        (["after", "from", "next", "position", "offset", "start", "lastId"], "Send the position as 'since'."),
+        (["document", "previous", "include_docs", "includeDocument", "includePrevious"], "Add content with include=document,previous."),
         (["id", "prefix"], $"Select ids with '{IdFilter.IdParameter}' or '{IdFilter.PrefixParameter}'."),
         (["collection"], "The feed of one collection is /v1/{collection}/_changes."),
         (["kind"], "Filters test the documents, and not the kind of their change."),
         (["feed", "stream", "heartbeat"], "For a stream, send Accept: text/event-stream."),
+        (["_"], "A poll needs no parameter against caching."),
     ];
 
     /// <summary>The parameters that are also recognized with a typing error.</summary>
@@ -83,6 +84,11 @@ public sealed record ContentFilter(IReadOnlyList<Filter> OnId, IReadOnlyList<Fil
         if (Array.Find(Mistakes, mistake => mistake.Names.Contains(name)).Advice is { } advice)
         {
             return advice;
+        }
+
+        if (name.Split('.') is ["document" or "previous", _, ..] && !name.EndsWith(']'))
+        {
+            return "Name the field alone: a filter tests the document both before and after the change.";
         }
 
         var meant = Array.Find(Parameters, known => EditDistance.Between(name.ToUpperInvariant(), known.ToUpperInvariant()) <= 1);
