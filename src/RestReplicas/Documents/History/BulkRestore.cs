@@ -24,7 +24,10 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
         "The document was changed again, and has expired since. To bring it back, undo a period that includes that change.");
 
     private static readonly Decision ChangedSinceCreation =
-        Decision.Skip("The request has created the document, but it was written again since. Delete it by hand if it must go.");
+        Decision.Skip("The request has created this id, but it was written again since, perhaps as another document. See its _versions.");
+
+    private static readonly Decision DeletedAgain = Decision.Skip(
+        "The id was used and deleted again since. To bring the earlier document back, restore it with the request's Replica-At as .at.");
 
     /// <summary>Null if there is no period.</summary>
     private UndonePeriod? _period;
@@ -162,7 +165,7 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
 
             if (!Undoes(last, former))
             {
-                return DecideAboutChangedAgain(former, end.Value);
+                return DecideAboutChangedAgain(collection, former, end.Value);
             }
         }
 
@@ -175,9 +178,21 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
         return Decision.Write(put, reader.GetEvenIfHidden(collection, former.Id));
     }
 
-    /// <summary>Counts a document as skipped if nobody has deleted it, and its former version would not have expired yet.</summary>
-    private Decision DecideAboutChangedAgain(StoredDocument former, DocumentEnd end) =>
-        end.HasExpired && !HasExpired(former) ? ExpiredAfterChange : Decision.NothingToDo;
+    /// <summary>A document that somebody else has deleted is not missed, and neither is one that would have expired.</summary>
+    private Decision DecideAboutChangedAgain(string collection, StoredDocument former, DocumentEnd end)
+    {
+        if (HasExpired(former))
+        {
+            return Decision.NothingToDo;
+        }
+
+        if (end.HasExpired)
+        {
+            return ExpiredAfterChange;
+        }
+
+        return scope.Request is not null && reader.IsIdReusedAfter(collection, former) ? DeletedAgain : Decision.NothingToDo;
+    }
 
     /// <summary>Refuses a bulk change that began before the cluster recorded steps, because only a part of it would be undone.</summary>
     private DocumentRefusal.Unclear? RefuseUnrecorded(RequestName request) => reader.IsStepOf(request, request.First.Index)
@@ -198,7 +213,8 @@ public sealed class BulkRestore(RestoreScope scope, INodeView node, DocumentRead
         // A change whose index is unknown was made long before any position that is no restore point.
         var end = reader.FindState(until);
         _period = new UndonePeriod(until.Position is null ? until.Time : end.Previous.Time + 1, until.Position?.Index);
-        var isBackwards = (until.Position ?? end.Before)?.Index < beginning.Before?.Index;
+        var isBackwards = (until.Position ?? end.Before)?.Index < beginning.Before?.Index
+            || end.Previous.Before.Index < beginning.Previous.Before.Index; // also holds for a time that the log cannot translate
         return isBackwards ? new(until.Parameter, ExplainBackwards(scope.At, until)) : null;
     }
 

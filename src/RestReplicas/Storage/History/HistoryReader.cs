@@ -75,6 +75,19 @@ internal sealed class HistoryReader(SqliteConnection connection, string collecti
         }
     }
 
+    /// <summary>Whether a former version was deleted or its collection emptied, and a new document has taken its id since.</summary>
+    public bool IsIdReusedAfter(StoredDocument former)
+    {
+        if (FindLast(former.Id) is not { } last || last.Version == former.Version)
+        {
+            return false;
+        }
+
+        var next = Seek(last, former.End!.Value.Index + 1);
+        var wasEmptied = next.Version == former.Version; // its row was removed by a later entry
+        return wasEmptied || next.Meta.IsCreation;
+    }
+
     /// <summary>
     /// Returns how a document ended that is gone; null if none of its versions is stored. A later life that has expired does not count.
     /// </summary>

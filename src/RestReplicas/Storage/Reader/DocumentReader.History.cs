@@ -73,6 +73,13 @@ public sealed partial class DocumentReader
         return history.FindEnd(id, version, state.Hidden.Now);
     });
 
+    /// <inheritdoc cref="HistoryReader.IsIdReusedAfter"/>
+    public bool IsIdReusedAfter(string collection, StoredDocument former) => Read((reader, _) =>
+    {
+        using var history = new HistoryReader(reader.Connection, collection);
+        return history.IsIdReusedAfter(former);
+    });
+
     /// <summary>Returns the collections that had documents in an earlier state.</summary>
     public (Position Applied, FormerCollections Result) Collections(PointInTime at, QueryLimits limits, CancellationToken cancelled) =>
         Read((reader, state) =>

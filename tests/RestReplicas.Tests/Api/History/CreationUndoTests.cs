@@ -50,6 +50,22 @@ public sealed class CreationUndoTests(ConstraintNode fixture) : IClassFixture<Co
         Assert.Equal(("1", "changed", "changed=7"), (undo.Field("deleted"), undo.SkippedIds, await Node.Values(_c)));
     }
 
+    [Theory]
+    [InlineData("?n=1")]
+    [InlineData("?all=true")]
+    public async Task A_deleted_document_whose_id_was_used_and_deleted_again_is_named(string selection)
+    {
+        await Node.Batch(PutOf(_c, "a", N(1)), PutOf(_c, "b", N(1)));
+        var deletion = await Node.Delete($"/v1/{_c}{selection}");
+        (await Node.UndoRequest(_c, await Node.Batch(PutOf(_c, "a", N(2))))).Is(200);
+
+        var undo = (await Node.UndoRequest(_c, deletion)).IsIncomplete();
+
+        Assert.Equal(("a", "b=1"), (undo.SkippedIds, await Node.Values(_c)));
+        (await Node.Restore(_c, deletion)).Is(200); // as the reason advises
+        Assert.Equal("a=1 b=1", await Node.Values(_c));
+    }
+
     [Fact]
     public async Task A_replaced_document_whose_earlier_version_is_erased_is_not_deleted()
     {
