@@ -4,7 +4,7 @@ using RestReplicas.Tests.Api.History;
 using RestReplicas.Tests.Api.Queries;
 using RestReplicas.Tests.ReferenceModel.Generated;
 
-namespace RestReplicas.Tests.Api.BulkChanges.ExactlyOnce;
+namespace RestReplicas.Tests.Api.BulkChanges;
 
 /// <summary>
 /// A document that has matched throughout is changed exactly once, and the counts are true, whatever happens to the attempts. The model

@@ -1,6 +1,6 @@
 using RestReplicas.Tests.ReferenceModel.Generated;
 
-namespace RestReplicas.Tests.Api.BulkChanges.ExactlyOnce;
+namespace RestReplicas.Tests.Api.BulkChanges;
 
 internal enum Continuation
 {
