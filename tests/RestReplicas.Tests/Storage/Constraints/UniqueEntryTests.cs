@@ -148,13 +148,15 @@ public sealed class UniqueEntryTests : StoreTest
     }
 
     /// <summary>Other releases compare their digests with it.</summary>
-    [Fact]
-    public async Task The_digest_of_constraints_and_unique_index_entries_never_changes()
+    [Theory]
+    [InlineData(ClusterLevel.AllVersions - 1, "6338c0dcd86fc41f2e1167971cd5e64e")]
+    [InlineData(ClusterLevel.Newest, "17a466a60de6c4f443d503febe1056bf")]
+    public async Task The_digest_of_constraints_and_unique_index_entries_never_changes(int level, string digest)
     {
-        World = await AtLevel(ClusterLevel.Newest);
+        World = await AtLevel(level);
         await World.RunAll(PutN("a", 1), Unique(), PutN("b", "\"x\""), Schema());
 
-        Assert.Equal("6338c0dcd86fc41f2e1167971cd5e64e", World.Digests[^1].Digest.Sum.ToString("x32", null));
+        Assert.Equal(digest, World.Digests[^1].Digest.Sum.ToString("x32", null));
     }
 
     /// <summary>Writes change both checked and unchecked documents.</summary>

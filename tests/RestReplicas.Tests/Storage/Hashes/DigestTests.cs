@@ -74,7 +74,8 @@ public sealed class DigestTests
     [Theory]
     [InlineData(ClusterLevel.First, "9b8244b4075168dafb2fa95e987495be")]
     [InlineData(ClusterLevel.KeysInMemory, "483ad1465903c83f26cc16feb53f0a6a")]
-    [InlineData(ClusterLevel.Newest, "483ad1465903c83f26cc16feb53f0a6a")]
+    [InlineData(ClusterLevel.AllVersions - 1, "483ad1465903c83f26cc16feb53f0a6a")]
+    [InlineData(ClusterLevel.Newest, "a974eae4a18aa355892cde6bde3e6194")]
     public async Task The_state_digest_of_a_fixed_log_matches_the_known_value_for_each_cluster_level(int level, string digest)
     {
         using var world = new StoreWorld(level: level);

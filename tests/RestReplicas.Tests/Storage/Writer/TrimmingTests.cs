@@ -175,9 +175,9 @@ public sealed class TrimmingTests : StoreTest
     }
 
     [Fact, Tier(Tier.Full)]
-    public async Task The_database_file_stops_growing_when_the_log_is_trimmed()
+    public async Task The_database_file_stops_growing_when_the_log_and_the_history_are_trimmed()
     {
-        World = new(new() { LogWindowBytes = 64 << 10, LogBytes = 64 << 10 });
+        World = new(new() { LogWindowBytes = 64 << 10, LogBytes = 64 << 10, History = new() { Bytes = 64 << 10 } });
         long next = 1;
         async Task Round()
         {
