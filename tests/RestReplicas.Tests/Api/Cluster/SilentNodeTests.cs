@@ -66,7 +66,7 @@ public sealed class SilentNodeTests
         using var firewall = new StreamProxy(UpgradeSupport.Full) { RefusedPeer = follower.Name };
         await cluster.Start("r1", newest, ("Node:PeerUrl", firewall.Url), ("Node:PeerListen", $"http://127.0.0.1:{firewall.TargetPort}"));
 
-        await Eventually.Holds(async () => await StatusOf(follower) is { RemoteLearners: [_], Level: 7, NextLevel: 8 });
+        await Eventually.Holds(async () => await StatusOf(follower) is { RemoteLearners: [_], Level: 7, NextLevel: ClusterLevel.Newest });
     }
 
     [Fact]
