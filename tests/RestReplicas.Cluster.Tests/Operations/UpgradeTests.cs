@@ -61,6 +61,11 @@ public sealed class UpgradeTests : ClusterTest
         foreach (var node in cluster.Nodes)
         {
             var then = await Ask(node, "GET", $"/v1?.at={now.AddSeconds(1):yyyy-MM-ddTHH:mm:ss.fffZ}");
+            if (hasNewestLevel && JsonElement.Parse(then.Text).TryGetProperty("before", out var nearest))
+            {
+                then = await Ask(node, "GET", $"/v1?.at={nearest}"); // under load, level 8 does not store every state
+            }
+
             Assert.True(then.Status == HttpStatusCode.OK, then.Text);
             Assert.Equal(OfferedLevel, (await Ask(node, "GET", "/cluster")).Json.GetProperty("level").GetInt32());
         }

@@ -44,7 +44,6 @@ git grep --files-with-matches '^using RestReplicas\.Client\.' "$released" -- $pr
 # The steps of the upgrade notes go here, as edits of the files in $project.
 sed -i '/Unfit: 2/s/accounts\.Query()/accounts.AllowIncomplete().Query()/' $project/DotNet/Queries/OlderPatchTests.cs
 sed -i '/Unfit: 1/s/accounts\.Query()/accounts.AllowIncomplete().Query()/' $project/DotNet/Updates/TypedUpdateTests.cs
-sed -i 's/counters\.RestoreAsync(/counters.AllowIncomplete().RestoreAsync(/' $project/DotNet/MetadataAndConstraintTests.cs
 sed -i 's/patchWhere({ room: 1 }, patch)/patchWhere({ room: 1 }, patch, { allowIncomplete: true })/' \
     $project/javascript/cluster/writes.test.mjs
 sed -i '/unfit: 1 })/s/{ all: true,/& allowIncomplete: true,/' $project/javascript/stubbed/where.test.mjs
