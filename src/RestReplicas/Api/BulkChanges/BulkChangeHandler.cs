@@ -179,7 +179,8 @@ public sealed class BulkChangeHandler(
             return keyProblem;
         }
 
-        var patchHash = patch is null ? 0 : HashPatch(identity.Span, expiry is null ? "" : query.Text(ExpiryText.Name)!);
+        var expires = expiry is null ? "" : query.Text(ExpiryText.Name)!;
+        var patchHash = patch is null ? 0 : HashPatch(identity.Span, expires);
         if (list.Query.After?.Record is { } record && record.PatchHash != patchHash)
         {
             return Problems.InvalidRequest(

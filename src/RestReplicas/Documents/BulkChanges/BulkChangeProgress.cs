@@ -3,7 +3,7 @@ using RestReplicas.Storage.BulkChanges;
 
 namespace RestReplicas.Documents.BulkChanges;
 
-/// <summary>What a request knows about its bulk change: how far the change has come, and why the latest attempt has ended.</summary>
+/// <summary>The progress of a request's bulk change, and the reason why its latest attempt has ended.</summary>
 public sealed class BulkChangeProgress(BulkChange bulkChange)
 {
     /// <summary>A valid id, for a cursor that no document precedes.</summary>

@@ -1,6 +1,6 @@
 namespace RestReplicas.Model.BulkChanges;
 
-/// <summary>What a bulk change does to its documents. The numbers are stored.</summary>
+/// <summary>The operation of a bulk change. The numbers are stored.</summary>
 public enum BulkKind : byte
 {
     Deletion = 0,
