@@ -89,34 +89,23 @@ internal static class KindClassifier
     }
 
     /// <summary>Whether a time has a month above 13. Month 13 is allowed, because it is a usual bound for the end of a year.</summary>
-    private static bool HasImpossibleMonth(ReadOnlySpan<byte> text) =>
-        OfString(text) == ValueKinds.Time && text.Slice("0000-".Length, 2).SequenceCompareTo("13"u8) > 0;
+    private static bool HasImpossibleMonth(ReadOnlySpan<byte> text) => OfString(text) == ValueKinds.Time && new TimeText(text).Month > 13;
 
     /// <summary>The beginning of a time is a time. Without a month, it may as well be another string, such as a postal code.</summary>
     private static ValueKinds OfString(ReadOnlySpan<byte> text)
     {
-        const string Shape = "0000-00-00T00:00";
-        for (var i = 0; i < Math.Min(text.Length, Shape.Length); i++)
+        if (new TimeText(text).FittingLength < Math.Min(text.Length, TimeText.MinuteLength))
         {
-            var fits = Shape[i] switch
-            {
-                '0' => char.IsAsciiDigit((char)text[i]),
-                'T' => "Tt "u8.Contains(text[i]),
-                var separator => text[i] == separator,
-            };
-            if (!fits)
-            {
-                return ValueKinds.Text;
-            }
+            return ValueKinds.Text;
         }
 
-        var isLessThanYear = !text.IsEmpty && text.Length < "0000".Length;
+        var isLessThanYear = !text.IsEmpty && text.Length < TimeText.YearLength;
         if (isLessThanYear)
         {
             return ValueKinds.Text;
         }
 
-        return text.Length < "0000-00".Length ? ValueKinds.String : ValueKinds.Time;
+        return text.Length < TimeText.MonthLength ? ValueKinds.String : ValueKinds.Time;
     }
 
     /// <summary>
@@ -128,6 +117,6 @@ internal static class KindClassifier
         public override bool Finds(ReadOnlySpan<byte> key) =>
             ValueKey.TextOf(key) is [_, ..] text && (OfString(text).HasFlag(Kind) || IsSeason(text));
 
-        private static bool IsSeason(ReadOnlySpan<byte> text) => text.Length < "0000-00-00".Length && HasImpossibleMonth(text);
+        private static bool IsSeason(ReadOnlySpan<byte> text) => text.Length < TimeText.DayLength && HasImpossibleMonth(text);
     }
 }

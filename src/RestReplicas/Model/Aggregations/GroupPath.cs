@@ -15,8 +15,6 @@ public enum TimeUnit
 /// <param name="Unit">The periods by which times are grouped; null to group by whole values of any type.</param>
 public sealed record GroupPath(FieldPath Path, TimeUnit? Unit)
 {
-    private const int DayLength = 10;
-
     private static readonly byte[] NullKey = [(byte)ValueKey.Kind.Null];
 
     /// <summary>The zone whose periods group the times that have an offset; null to group all by their text.</summary>
@@ -42,33 +40,27 @@ public sealed record GroupPath(FieldPath Path, TimeUnit? Unit)
         var time = ValueKey.TextOf(Zone is null ? key : ZonedTime.ToLocal(key, Zone));
         return Unit switch
         {
-            TimeUnit.Year => BeginningOf(time, "0000"u8),
-            TimeUnit.Month => BeginningOf(time, "0000-00"u8),
-            TimeUnit.Day => BeginningOf(time, "0000-00-00"u8),
-            TimeUnit.Hour => BeginningOf(time, "0000-00-00T00"u8),
-            _ => WeekOf(ValueKey.TextOf(BeginningOf(time, "0000-00-00"u8))),
+            TimeUnit.Year => BeginningOf(time, TimeText.YearLength),
+            TimeUnit.Month => BeginningOf(time, TimeText.MonthLength),
+            TimeUnit.Day => BeginningOf(time, TimeText.DayLength),
+            TimeUnit.Hour => BeginningOf(time, TimeText.HourLength),
+            _ => WeekOf(ValueKey.TextOf(BeginningOf(time, TimeText.DayLength))),
         };
     }
 
-    /// <summary>Returns the key of the part of a time that has a form, or the key of null.</summary>
-    private static byte[] BeginningOf(ReadOnlySpan<byte> time, ReadOnlySpan<byte> form)
+    /// <summary>Returns the key of a time's first fields, or the key of null if it lacks them.</summary>
+    private static byte[] BeginningOf(ReadOnlySpan<byte> time, int length)
     {
-        if (time.Length < form.Length || (time.Length > form.Length && char.IsAsciiDigit((char)time[form.Length])))
+        var hasMoreDigits = time.Length > length && char.IsAsciiDigit((char)time[length]);
+        if (hasMoreDigits || time.Length < length || new TimeText(time[..length]).FittingLength < length)
         {
             return NullKey;
         }
 
-        var key = ValueKey.OfString(form);
-        for (var i = 0; i < form.Length; i++)
+        var key = ValueKey.OfString(time[..length]);
+        if (length > TimeText.DayLength)
         {
-            if (form[i] == '0' && char.IsAsciiDigit((char)time[i]))
-            {
-                key[1 + i] = time[i];
-            }
-            else if (time[i] != form[i] && !(i == DayLength && time[i] is (byte)'t' or (byte)' '))
-            {
-                return NullKey;
-            }
+            key[1 + TimeText.DayLength] = (byte)'T';
         }
 
         return key;

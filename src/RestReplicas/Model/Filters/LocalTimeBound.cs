@@ -6,12 +6,8 @@ namespace RestReplicas.Model.Filters;
 /// A month, a date or a time of day without an offset. It is compared with the local time of a stored value: that in the zone if there is
 /// one and the value has an offset, and otherwise the time as it is written.
 /// </summary>
-internal sealed partial class LocalTimeBound : TimeBound
+internal sealed class LocalTimeBound : TimeBound
 {
-    private const int MonthLength = 7;
-    private const int DayLength = 10;
-    private const int MinuteLength = 16;
-
     /// <summary>The milliseconds by which the clocks of two zones differ at most.</summary>
     private const long MaxShift = 26 * 60 * 60 * 1000;
 
@@ -20,19 +16,21 @@ internal sealed partial class LocalTimeBound : TimeBound
     /// <summary>The keys that <see cref="Prepare"/> must convert. All others are on the right side of the bound as they are.</summary>
     private readonly KeyRange _near;
 
-    private LocalTimeBound(string text, TimePeriod period, DateTimeZone? zone)
+    private LocalTimeBound(ReadOnlySpan<byte> text, TimePeriod period, DateTimeZone? zone)
     {
         _zone = zone;
-        Keys = text.Length switch
+        var time = new TimeText(text);
+        var key = ValueKey.OfString(text);
+        Keys = time.Precision switch
         {
-            MonthLength => new KeyRange(KeyOf(text), KeyOf($"{text}.")), // the character after the dash before a day
-            DayLength => new KeyRange(KeyOf(text), KeyOf($"{text}u")), // the character after all that can precede a time of day
-            _ => KeyRange.Of(Canonical(text, TimeOfDay().Match(text))),
+            TimePrecision.Month => new KeyRange(key, [.. key, (byte)'.']), // the character after the dash before a day
+            TimePrecision.Day => new KeyRange(key, [.. key, (byte)'u']), // the character after all that can precede a time of day
+            _ => KeyRange.Of(Canonical(text, time)),
         };
         _near = (zone, period.IsWithinDay) switch
         {
             (not null, _) => new KeyRange(DayOf(period.From - MaxShift), KeyRange.WithPrefix(DayOf(period.End + MaxShift)).To),
-            (_, true) => KeyRange.WithPrefix(Keys.From[..(1 + MinuteLength)]),
+            (_, true) => KeyRange.WithPrefix(Keys.From[..(1 + TimeText.MinuteLength)]),
             _ => new KeyRange([], []),
         };
     }
@@ -40,10 +38,8 @@ internal sealed partial class LocalTimeBound : TimeBound
     public override KeyRange Keys { get; }
 
     /// <summary>Returns null if the text has another form, or the day does not exist. A year alone may as well be a postal code.</summary>
-    public static LocalTimeBound? Read(string text, DateTimeZone? zone) =>
-        Form().IsMatch(text) && TimePeriod.ParseDate(text) is { } period ? new(text, period, zone) : null;
-
-    public static bool IsDayOrTime(ReadOnlySpan<byte> text) => text.Length >= DayLength && Form().IsMatch(Encoding.UTF8.GetString(text));
+    public static LocalTimeBound? Read(ReadOnlySpan<byte> text, DateTimeZone? zone) =>
+        new TimeText(text) is { IsLocal: true } time && TimePeriod.Of(time) is { } period ? new(text, period, zone) : null;
 
     public override ReadOnlySpan<byte> Prepare(ReadOnlySpan<byte> key)
     {
@@ -58,37 +54,39 @@ internal sealed partial class LocalTimeBound : TimeBound
         }
 
         var stored = key.ToArray();
-        var text = Encoding.UTF8.GetString(ValueKey.TextOf(key));
-        var time = TimeOfDay().Match(text);
+        var time = new TimeText(ValueKey.TextOf(key));
         var inZone = ZonedTime.ToLocal(stored, _zone ?? DateTimeZone.Utc);
         var hasOffset = inZone != stored;
-        if (!time.Success || (!hasOffset && time.Length < text.Length))
+        if (time.Precision < TimePrecision.Minute || !(hasOffset || time.IsLocal))
         {
             return key;
         }
 
-        return Canonical(_zone is null ? text : Encoding.UTF8.GetString(ValueKey.TextOf(inZone)), time);
+        return Canonical(ValueKey.TextOf(_zone is null ? key : inZone), time);
     }
 
     /// <summary>Whether a text that begins with a month is a date, with or without a time of day or an offset.</summary>
-    private static bool IsInPeriod(ReadOnlySpan<byte> text) =>
-        text[MonthLength..] is [(byte)'-', >= (byte)'0' and <= (byte)'3', >= (byte)'0' and <= (byte)'9', .. var rest]
-        && rest is [] or [(byte)'Z'] or [_, _, _, (byte)':', _, _]
-            or [(byte)'T' or (byte)'t' or (byte)' ', >= (byte)'0' and <= (byte)'9', ..];
+    private static bool IsInPeriod(ReadOnlySpan<byte> text)
+    {
+        if (new TimeText(text) is not { Precision: >= TimePrecision.Day, Day: < 40 } time)
+        {
+            return false;
+        }
+
+        var beginsTimeOfDay = time.FittingLength > TimeText.DayLength + 1;
+        return beginsTimeOfDay || text[TimeText.DayLength..] is [] or [(byte)'Z'] or [_, _, _, (byte)':', _, _];
+    }
 
     /// <summary>Returns the key of a time without its offset and trailing zeros, so that equal times have equal keys.</summary>
     /// <param name="minute">A text that begins with the time's minute.</param>
-    private static byte[] Canonical(string minute, Match time)
+    private static byte[] Canonical(ReadOnlySpan<byte> minute, in TimeText time)
     {
-        var seconds = time.Groups["seconds"].Value + time.Groups["fraction"].Value.TrimEnd('0').TrimEnd('.');
-        return KeyOf($"{minute[..DayLength]}T{minute[(DayLength + 1)..MinuteLength]}{(seconds is ":00" ? "" : seconds)}");
+        var day = minute[..TimeText.DayLength];
+        var clock = minute[(TimeText.DayLength + 1)..TimeText.MinuteLength];
+        var seconds = time.CanonicalSeconds.SequenceEqual(":00"u8) ? [] : time.CanonicalSeconds;
+        return [(byte)ValueKey.Kind.String, .. day, (byte)'T', .. clock, .. seconds];
     }
 
-    private static byte[] DayOf(long time) => KeyOf(Rfc3339.Of(Math.Clamp(time, TimePeriod.Earliest, TimePeriod.Latest))[..DayLength]);
-
-    [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}(-[0-9]{2}([Tt ][0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]+)?)?)?)?\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex Form();
-
-    [GeneratedRegex(@"^.{10}[Tt ][0-9]{2}:[0-9]{2}((?<seconds>:[0-9]{2})(?<fraction>\.[0-9]+)?)?", RegexOptions.ExplicitCapture)]
-    private static partial Regex TimeOfDay();
+    private static byte[] DayOf(long time) =>
+        KeyOf(Rfc3339.Of(Math.Clamp(time, TimePeriod.Earliest, TimePeriod.Latest))[..TimeText.DayLength]);
 }

@@ -16,13 +16,14 @@ internal abstract partial class TimeBound
             return null;
         }
 
-        var text = Encoding.UTF8.GetString(ValueKey.TextOf(key));
+        var text = ValueKey.TextOf(key);
         if (LocalTimeBound.Read(text, zone) is { } local)
         {
             return local;
         }
 
-        return LooksLikeTime().IsMatch(text) && !SortsAsTime().IsMatch(text) ? new ForeignTimeBound(path, text) : null;
+        var written = Encoding.UTF8.GetString(text);
+        return LooksLikeTime().IsMatch(written) && !SortsAsTime(text) ? new ForeignTimeBound(path, written) : null;
     }
 
     /// <summary>Returns the key of a stored value in the form that is compared with <see cref="Keys"/>.</summary>
@@ -30,17 +31,25 @@ internal abstract partial class TimeBound
 
     protected static byte[] KeyOf(string text) => ValueKey.OfString(Encoding.UTF8.GetBytes(text));
 
+    /// <summary>Finds the formats that <see cref="TimeText"/> does not read, too: <c>3/4/2026</c>, <c>March 1, 2026</c>.</summary>
     [GeneratedRegex(@"^[0-9]{1,4}[-/.][0-9]{1,2}[-/.][0-9]|^[0-9]{4}[-/][0-9]\z|[0-9]:[0-9]{2}|^[0-9]{4}-W[0-9]|[0-9], [0-9]{4}\z")]
     private static partial Regex LooksLikeTime();
 
     /// <summary>
-    /// The beginning of a time, such as <c>2026-13</c> or <c>2026-12-22T18</c>, a time before or after all others, or a name that begins
-    /// with a date.
+    /// Whether a text is the beginning of a time, such as <c>2026-13</c> or <c>2026-12-22T18</c>, a time before or after all others, or a
+    /// name that begins with a date.
     /// </summary>
-    [GeneratedRegex(
-        @"^(000[01]|9999)-|^[0-9]{4}(-[0-9]{2}){1,2}([Tt ]([0-9]{2}(:[0-9]{2}){0,2}(\.[0-9]+)?)?)?[^0-9A-Za-z]*\z"
-        + @"|^[0-9]{4}(-[0-9]{2}){2}[^Tt 0-9][^:]*\z")]
-    private static partial Regex SortsAsTime();
+    private static bool SortsAsTime(ReadOnlySpan<byte> text)
+    {
+        var time = new TimeText(text);
+        var endsWithSeparator = time.FittingLength == TimeText.DayLength + 1;
+        var rest = text[(endsWithSeparator ? time.FittingLength : time.ClockLength)..];
+        var isExtreme = time is { FittingLength: > TimeText.YearLength, Year: 0 or 1 or 9999 };
+        var isBeginning = time.Precision >= TimePrecision.Month && !rest.ToArray().Any(each => char.IsAsciiLetterOrDigit((char)each));
+        var isName = time.FittingLength == TimeText.DayLength && rest is [not ((>= (byte)'0' and <= (byte)'9') or (byte)'['), .. var name]
+            && !name.Contains((byte)':');
+        return isExtreme || isBeginning || isName;
+    }
 }
 
 /// <summary>A time as Java, Go or Ruby print it, or one like <c>2026-3-1</c>. It is compared as text, but never with RFC 3339.</summary>
@@ -65,7 +74,8 @@ internal sealed class ForeignTimeBound(FieldPath path, string text) : TimeBound
     public override ReadOnlySpan<byte> Prepare(ReadOnlySpan<byte> key)
     {
         var stored = key.ToArray();
-        if (InstantKey.Of(stored) == stored && !LocalTimeBound.IsDayOrTime(ValueKey.TextOf(key)))
+        var isLocal = new TimeText(ValueKey.TextOf(key)) is { IsLocal: true, Precision: >= TimePrecision.Day };
+        if (!isLocal && InstantKey.Of(stored) == stored)
         {
             return key;
         }

@@ -7,7 +7,7 @@ namespace RestReplicas.Model.Values;
 /// </summary>
 internal static class InstantKey
 {
-    private const int MinuteLength = 16;
+    private const int MinuteLength = TimeText.MinuteLength;
 
     /// <summary>The maximum length of a text that can be an instant. An index stores such a text completely.</summary>
     private const int MaxLength = 64;
@@ -42,20 +42,31 @@ internal static class InstantKey
             return key;
         }
 
-        ReadOnlySpan<byte> text = key.AsSpan(start);
-        var zone = text[^ZoneLength(text, forms)..];
-        if (text.Length - zone.Length < MinuteLength
-            || ReadMinute(text, zone) is not { } minute
-            || ReadSeconds(text[MinuteLength..^zone.Length], text[10]) is not { } seconds)
+        var time = new TimeText(key.AsSpan(start));
+        if (!IsInstant(time, forms) || time.UtcMinute is not { } minute)
         {
             return key;
         }
 
+        var seconds = time.CanonicalSeconds;
         var instant = new byte[start + MinuteLength + seconds.Length + 1];
         key.AsSpan(0, start).CopyTo(instant);
         minute.TryFormat(instant.AsSpan(start), out _, "s", CultureInfo.InvariantCulture); // 2026-12-22T10:30:00
-        seconds.CopyTo(instant, start + MinuteLength);
+        seconds.CopyTo(instant.AsSpan(start + MinuteLength));
         return instant;
+    }
+
+    /// <summary>
+    /// Whether a time is compared as an instant. Without seconds, <c>2026-12-22 10:00-11:00</c> and <c>2026-12-22T10:00-11</c> are rather
+    /// periods.
+    /// </summary>
+    public static bool IsInstant(in TimeText time, InstantForms forms)
+    {
+        var dialects = forms >= InstantForms.ShortOffsets ? TimeDialects.ShortOffset : TimeDialects.None;
+        var needsSeconds = time.HasSpace || time.Dialects.HasFlag(TimeDialects.ShortOffset);
+        return time is { Offset: not null, IsValid: true, UnannotatedLength: <= MaxLength }
+            && (time.Dialects & ~dialects) == TimeDialects.None
+            && (time.Precision >= TimePrecision.Second || !needsSeconds);
     }
 
     /// <summary>Like <see cref="Of"/>, for the bound of a range, which may be the key that follows a value's key.</summary>
@@ -155,75 +166,4 @@ internal static class InstantKey
         var text = DateOnly.FromDayNumber(day).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         return [.. kind.AsSpan(0, kindLength), .. Encoding.ASCII.GetBytes(text)];
     }
-
-    /// <summary>
-    /// Returns the length of <c>Z</c>, <c>+01</c>, <c>+0100</c> or <c>+01:00</c> at the end of a text that may be a time.
-    /// </summary>
-    private static int ZoneLength(ReadOnlySpan<byte> text, InstantForms forms)
-    {
-        if (text[^1] is (byte)'Z' or (byte)'z')
-        {
-            return 1;
-        }
-
-        // Without seconds, 2026-12-22T10:00-11 is rather a period.
-        var sign = text.LastIndexOfAny((byte)'+', (byte)'-');
-        var isShort = forms >= InstantForms.ShortOffsets && sign > MinuteLength && text.Length - sign is 3 or 5;
-        return isShort ? text.Length - sign : 6;
-    }
-
-    /// <summary>Returns the minutes that a zone is ahead of UTC; null if the text is not a zone.</summary>
-    private static int? ReadOffset(ReadOnlySpan<byte> zone)
-    {
-        if (zone.Length == 1)
-        {
-            return 0;
-        }
-
-        var hours = Digits(zone[1..]);
-        var minutes = zone.Length == 3 ? 0 : Digits(zone[^2..]);
-        var hasSeparators = zone[0] is (byte)'+' or (byte)'-' && (zone.Length < 6 || zone[3] == ':');
-        return hasSeparators && hours < 24 && minutes < 60 ? ((hours * 60) + minutes) * (zone[0] == '-' ? -1 : 1) : null;
-    }
-
-    /// <summary>Parses the time down to the minute, and converts it to UTC; null if the text has another format.</summary>
-    private static DateTime? ReadMinute(ReadOnlySpan<byte> text, ReadOnlySpan<byte> zone)
-    {
-        var year = (Digits(text) * 100) + Digits(text[2..]);
-        var month = Digits(text[5..]);
-        var day = Digits(text[8..]);
-        var hour = Digits(text[11..]);
-        var minute = Digits(text[14..]);
-        var hasSeparators = text[7] == '-' && text[10] is (byte)'T' or (byte)'t' or (byte)' ' && text[13] == ':';
-        var isDay = year is > 0 and < 10_000 && month is > 0 and <= 12 && day > 0 && day <= DateTime.DaysInMonth(year, month);
-        if (!hasSeparators || !isDay || hour >= 24 || minute >= 60 || ReadOffset(zone) is not { } minutesAhead)
-        {
-            return null;
-        }
-
-        var time = new DateTime(year, month, day, hour, minute, 0).Ticks - (minutesAhead * TimeSpan.TicksPerMinute);
-        return time < 0 || time > DateTime.MaxValue.Ticks ? null : new(time);
-    }
-
-    /// <summary>
-    /// Returns the seconds in canonical form: <c>:07.5</c> for <c>:07.500</c>, and <c>:00</c> for an empty text. Null
-    /// if the format is invalid.
-    /// </summary>
-    /// <param name="separator">
-    /// The character between date and time. If it is a space, seconds are required: <c>2026-12-22 10:00-11:00</c> is
-    /// a range, not a time with an offset.
-    /// </param>
-    private static byte[]? ReadSeconds(ReadOnlySpan<byte> text, byte separator) => text.Length switch
-    {
-        0 => separator == ' ' ? null : ":00"u8.ToArray(),
-        _ when text.Length < 3 || text[0] != ':' || Digits(text[1..]) > 60 => null, // 60 is a leap second
-        3 => text.ToArray(),
-        > 4 when text[3] == '.' && !text[4..].ContainsAnyExceptInRange((byte)'0', (byte)'9') =>
-            text.TrimEnd((byte)'0').TrimEnd((byte)'.').ToArray(),
-        _ => null,
-    };
-
-    /// <summary>Parses two digits. Returns a number above 99 if they are not digits.</summary>
-    private static int Digits(ReadOnlySpan<byte> text) =>
-        char.IsAsciiDigit((char)text[0]) && char.IsAsciiDigit((char)text[1]) ? ((text[0] - '0') * 10) + text[1] - '0' : 10_000;
 }

@@ -11,7 +11,7 @@ internal static class TimeSeparator
 
     /// <summary>Returns the key with a T if its text is a date, a space and a digit; otherwise the key itself.</summary>
     public static ReadOnlySpan<byte> WithT(ReadOnlySpan<byte> key) =>
-        HasDate(key) && key[At..] is [(byte)' ', >= (byte)'0' and <= (byte)'9', ..]
+        key.Length > At && key[At..] is [(byte)' ', >= (byte)'0' and <= (byte)'9', ..] && HasDate(key)
             ? (byte[])[.. key[..At], (byte)'T', .. key[(At + 1)..]]
             : key;
 
@@ -26,22 +26,6 @@ internal static class TimeSeparator
            select KeyRange.WithPrefix([.. bound.AsSpan(0, At), (byte)' ']),
     ];
 
-    private static bool HasDate(ReadOnlySpan<byte> key)
-    {
-        var pattern = "0000-00-00"u8;
-        if (key.Length <= At || key[0] != (byte)ValueKey.Kind.String)
-        {
-            return false;
-        }
-
-        for (var i = 1; i < At; i++)
-        {
-            if (pattern[i - 1] == '-' ? key[i] != '-' : !char.IsAsciiDigit((char)key[i]))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
+    private static bool HasDate(ReadOnlySpan<byte> key) =>
+        key.Length > At && key[0] == (byte)ValueKey.Kind.String && new TimeText(key[1..At]).Precision == TimePrecision.Day;
 }

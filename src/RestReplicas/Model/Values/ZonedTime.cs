@@ -10,15 +10,6 @@ namespace RestReplicas.Model.Values;
 /// </summary>
 internal static partial class ZonedTime
 {
-    private const string Minute = "yyyy-MM-dd'T'HH:mm";
-    private const int MinuteLength = 16;
-    private const int SecondLength = 19;
-
-    /// <summary>The length of the shortest time that has seconds and an offset: <c>2026-12-22 10:30:00Z</c>.</summary>
-    private const int MinLength = 20;
-
-    private const int MaxLength = 128;
-
     /// <summary>The name that a browser reports if it does not know its machine's zone. It then shows times in UTC.</summary>
     private const string UnknownZone = "Etc/Unknown";
 
@@ -48,26 +39,20 @@ internal static partial class ZonedTime
             return key;
         }
 
-        var offset = zone.GetUtcOffset(Instant.FromDateTimeUtc(DateTime.SpecifyKind(utc, DateTimeKind.Utc)));
+        var offset = zone.GetUtcOffset(Instant.FromDateTimeUtc(utc));
         var local = new DateTime(Math.Clamp(utc.Ticks + offset.Ticks, 0, DateTime.MaxValue.Ticks));
-        Span<byte> text = stackalloc byte[SecondLength];
+        Span<byte> text = stackalloc byte[TimeText.SecondLength];
         local.TryFormat(text, out _, "s", CultureInfo.InvariantCulture);
         return ValueKey.OfString(text);
     }
 
-    /// <summary>Most times have the form of <see cref="InstantKey"/>, which is parsed faster than by <see cref="TimePeriod"/>.</summary>
+    /// <summary>Returns the minute of an instant, or of another time with seconds and an offset.</summary>
     private static DateTime? ReadUtc(byte[] key)
     {
-        var instant = InstantKey.Of(key);
-        if (instant != key)
-        {
-            var minute = Encoding.ASCII.GetString(ValueKey.TextOf(instant)[..MinuteLength]);
-            return DateTime.ParseExact(minute, Minute, CultureInfo.InvariantCulture);
-        }
-
-        var text = ValueKey.TextOf(key);
-        var period = text.Length is >= MinLength and <= MaxLength ? TimePeriod.ParseWithOffset(Encoding.UTF8.GetString(text)) : null;
-        return period is { From: var time } ? DateTimeOffset.FromUnixTimeMilliseconds(time).UtcDateTime : null;
+        var time = new TimeText(ValueKey.TextOf(key));
+        var isInDialect = time is { IsValid: true, Offset: not null, Precision: >= TimePrecision.Second }
+            && !time.Dialects.HasFlag(TimeDialects.LostPlus);
+        return isInDialect || InstantKey.IsInstant(time, InstantForms.ShortOffsets) ? time.UtcMinute : null;
     }
 
     [GeneratedRegex(@"^[+-](0[0-9]|1[0-4]):[0-5][0-9]\z")]
