@@ -40,7 +40,7 @@ export interface ReadOptions extends CallOptions {
   /** Includes the write that made this version, and all earlier ones. Use it to read another program's writes. */
   minPosition?: string;
   /** Reads the history: the documents as they were in the last stored state before this time. */
-  '.at'?: string | Date;
+  '.at'?: string | PointInTime;
 }
 
 export interface FeedOptions {
@@ -78,7 +78,7 @@ export interface PutOptions extends WriteOptions {
    * The document expires after this duration ('90s', '15m', '12h', '30d') or at this time. A later put without this option removes the
    * expiry.
    */
-  expires?: string | Date;
+  expires?: string | PointInTime;
 }
 
 export interface ModifyOptions extends ChangeOptions, Expiry, Upsert {
@@ -135,7 +135,7 @@ export interface BulkPatchOptions extends SelectionOptions {
 
 export interface RestoreOptions extends BulkPatchOptions {
   /** A time after the mistake, to undo changes too: documents that were last written before this time get their earlier content back. */
-  until?: string | Date;
+  until?: string | PointInTime;
 }
 
 export interface LeaseOptions {
@@ -233,7 +233,7 @@ export interface FetchOptions extends ReadOptions, ChangeOptions {
   method?: string;
   headers?: Record<string, string> | Headers;
   body?: string | Uint8Array | ArrayBuffer | Blob;
-  expires?: string | Date;
+  expires?: string | PointInTime;
   /** The time that a node needs for this request, in addition to nodeTimeout. */
   wait?: number;
 }
@@ -357,7 +357,7 @@ export interface IndexDefinition {
   paths?: readonly string[];
   /** No two documents may have the same values. Such a write fails with the problem 'not-unique'. */
   unique?: boolean;
-  /** With unique: A to Z count as a to z. */
+  /** With unique: strings that differ only in case are equal. */
   ignoreCase?: boolean;
   /** With unique: only the documents that match these filters hold a value. */
   where?: Query;
@@ -426,7 +426,34 @@ export type QueryChange<T> = FeedChange<T> & { matched: { before: boolean | null
 /** An object is merged into the document (RFC 7396); an array is a JSON Patch (RFC 6902). */
 export type Patch = object | string;
 
-export type FilterValue = string | number | bigint | boolean | null | Date;
+export type FilterValue = string | number | bigint | boolean | null | Time;
+
+/**
+ * A value that nodes compare as an instant. It is stored as a string:
+ * - Date: '2027-03-01T00:00:00.000Z'
+ * - Temporal.Instant: '2027-03-01T00:00:00Z'
+ * - Temporal.ZonedDateTime: '2027-03-01T09:00:00+09:00[Asia/Tokyo]'
+ */
+export type PointInTime = Date | TemporalValue<'Instant' | 'ZonedDateTime'>;
+
+/**
+ * A value that can bound a range. Those without an offset are stored, and compared, as they are written:
+ * - Temporal.PlainDateTime: '2027-03-01T09:00:00'
+ * - Temporal.PlainDate: '2027-03-01'
+ * - Temporal.PlainYearMonth: '2027-03'
+ * - Temporal.PlainMonthDay: '03-01'
+ * - Temporal.PlainTime: '09:00:00'
+ *
+ * A Temporal.Duration is stored as 'PT2H', which has no order. Store a number instead: duration.total('seconds').
+ */
+export type Time =
+  PointInTime | TemporalValue<'PlainDateTime' | 'PlainDate' | 'PlainYearMonth' | 'PlainMonthDay' | 'PlainTime'>;
+
+/** Describes a type of Temporal by its tag, so that these types also compile without Temporal's declarations. */
+interface TemporalValue<Name extends string> {
+  readonly [Symbol.toStringTag]: `Temporal.${Name}`;
+  toJSON(): string;
+}
 
 /**
  * Filters and a sort, as an object or as they stand in the URL: { 'pages[gte]': 100, sort: '-pages' }, 'pages[gte]=100&sort=-pages'.
@@ -594,12 +621,12 @@ export interface ReplicaCollection<T> {
   /** Returns the stored versions of a document, the newest first, also if it was deleted. */
   versions(id: Id, options?: CallOptions & Pick<ListOptions, 'pageSize'>): AsyncGenerator<Omit<Document<T>, 'id'>, void>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
-  restore<Q extends object>(at: string | Date | NamedRequest, query: QueryOf<Q> | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
+  restore<Q extends object>(at: string | PointInTime | NamedRequest, query: QueryOf<Q> | undefined, options: RestoreOptions & { preview: true; cursor?: string | null }): Promise<RestorePreview<T>>;
   /**
    * Restores documents that existed at a time and were deleted since. Without until, existing ones stay: 'skipped' counts those that differ.
    * @param query filters that select documents by their content at that time; by default all
    */
-  restore<Q extends object>(at: string | Date | NamedRequest, query?: QueryOf<Q>, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
+  restore<Q extends object>(at: string | PointInTime | NamedRequest, query?: QueryOf<Q>, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
   /**
    * Returns every change once and in order, and waits for the next one. If a node fails, it continues on another. return() ends it at any time.
    * @param options since: the position of the last change that was processed; by default, the feed begins when the loop first asks for a change.
@@ -634,11 +661,11 @@ export interface ReplicaCollection<T> {
 }
 
 export interface ReplicaBatch {
-  put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
+  put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | PointInTime }): this;
   /** If the id is taken, the whole batch fails with the status 412. */
-  add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | Date }): this;
-  patch<T>(collection: ReplicaCollection<T> | string, id: Id, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
-  increment<T>(collection: ReplicaCollection<T> | string, id: Id, amounts: Amounts, options?: { ifVersion?: string; expires?: string | Date }): this;
+  add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | PointInTime }): this;
+  patch<T>(collection: ReplicaCollection<T> | string, id: Id, patch: Patch, options?: { ifVersion?: string; expires?: string | PointInTime }): this;
+  increment<T>(collection: ReplicaCollection<T> | string, id: Id, amounts: Amounts, options?: { ifVersion?: string; expires?: string | PointInTime }): this;
   /** If there is no document, the whole batch fails with the status 404. */
   delete<T>(collection: ReplicaCollection<T> | string, id: Id, options?: { ifVersion?: string }): this;
   /** Changes nothing, but the batch is applied only if the document has this version; null if there must be no document. */
@@ -652,11 +679,11 @@ export interface ReplicaBatch {
 /** The calls of ReplicaBatch, which also take typed collections, and check their documents and patches. */
 export interface TypedBatch {
   put<T>(collection: Typed<T>, id: Id, document: Fixed<T> | Written<Fixed<T>>, options?: OperationOptions): this;
-  put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | Date }): this;
+  put<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { ifVersion?: string; expires?: string | PointInTime }): this;
   /** If the id is taken, the whole batch fails with the status 412. */
   add<T>(collection: Typed<T>, id: Id, document: Fixed<T> | Written<Fixed<T>>, options?: Expiry): this;
   /** If the id is taken, the whole batch fails with the status 412. */
-  add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | Date }): this;
+  add<T>(collection: ReplicaCollection<T> | string, id: Id, document: T | string, options?: { expires?: string | PointInTime }): this;
   /** Without upsert, the whole batch fails with the status 404 if there is no document. */
   modify<T>(collection: Typed<T>, id: Id, update: UpdateArgument<Fixed<T>>, options?: OperationOptions & Upsert & OperationFilter<FilterArgument<Fixed<T>>>): this;
   modify(collection: Untyped, id: Id, update: Update<any>, options?: OperationOptions & Upsert & OperationFilter<Filter<any>>): this;
@@ -664,9 +691,9 @@ export interface TypedBatch {
   upsert<T>(collection: Typed<T>, filter: FilterArgument<Fixed<T>>, update: UpdateArgument<Fixed<T>>, options?: Expiry): this;
   upsert(collection: Untyped, filter: Filter<any>, update: Update<any>, options?: Expiry): this;
   patch<T>(collection: Typed<T>, id: Id, patch: PatchOf<Fixed<T>>, options?: OperationOptions): this;
-  patch<T>(collection: ReplicaCollection<T> | string, id: Id, patch: Patch, options?: { ifVersion?: string; expires?: string | Date }): this;
+  patch<T>(collection: ReplicaCollection<T> | string, id: Id, patch: Patch, options?: { ifVersion?: string; expires?: string | PointInTime }): this;
   increment<T>(collection: Typed<T>, id: Id, amounts: AmountsOf<Fixed<T>>, options?: OperationOptions): this;
-  increment<T>(collection: ReplicaCollection<T> | string, id: Id, amounts: Amounts, options?: { ifVersion?: string; expires?: string | Date }): this;
+  increment<T>(collection: ReplicaCollection<T> | string, id: Id, amounts: Amounts, options?: { ifVersion?: string; expires?: string | PointInTime }): this;
   /** If there is no document, the whole batch fails with the status 404. */
   delete<T>(
     collection: Pick<ReplicaCollection<T>, 'name' | 'path'> | string, id: Id, options?: { ifVersion?: string }
@@ -682,7 +709,7 @@ export interface TypedBatch {
 }
 
 interface Expiry {
-  expires?: string | Date;
+  expires?: string | PointInTime;
 }
 
 interface OperationFilter<F> {
@@ -772,9 +799,9 @@ export interface ReplicaQuery<T> {
   /** Deletes all documents, in steps. The indexes stay. If it fails after a step, the error's outcome is 'unknown'. */
   delete(options?: SelectionOptions): Promise<{ deleted: number } & Undo>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
-  restore(at: string | Date | NamedRequest, options: PreviewOptions): Promise<RestorePreview<Stored<T>>>;
+  restore(at: string | PointInTime | NamedRequest, options: PreviewOptions): Promise<RestorePreview<Stored<T>>>;
   /** Restores the documents that matched at a time, as ReplicaCollection.restore does. */
-  restore(at: string | Date | NamedRequest, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
+  restore(at: string | PointInTime | NamedRequest, options?: RestoreOptions & { preview?: false }): Promise<RestoreResult>;
 }
 
 export interface ListShape<T, F> {
@@ -878,7 +905,7 @@ export function hasType(type: 'string' | 'number' | 'boolean' | 'null' | 'array'
 /** Contains the text, whatever its case and accents. An empty string is no condition. */
 export function like(text: string): TextTest;
 export function startsWith(prefix: string): TextTest;
-/** Equal but for the case of A to Z, as a unique index with ignoreCase takes it. */
+/** Equal but for the case of letters, as a unique index with ignoreCase takes it. */
 export function equalsIgnoreCase(text: string): TextTest;
 /** The pattern may have the flag i. */
 export function matches(pattern: RegExp): TextTest;
@@ -918,9 +945,9 @@ export function renameFrom(path: string): Renaming;
 /** Adds to a number. A missing field counts as 0. */
 export function inc(amount: number | bigint): Increment;
 /** Keeps the smaller of the stored value and this one. */
-export function min<V extends number | string | Date>(value: V): Extreme<V>;
+export function min<V extends number | string | Time>(value: V): Extreme<V>;
 /** Keeps the larger of the stored value and this one. */
-export function max<V extends number | string | Date>(value: V): Extreme<V>;
+export function max<V extends number | string | Time>(value: V): Extreme<V>;
 /** Appends the elements. A missing field becomes an array. */
 export function push<E = any>(...elements: Fixed<E>[]): ElementUpdate<E>;
 /** Appends those of the elements that the array does not have. */
@@ -991,11 +1018,11 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   ): Promise<PatchResult>;
   /** Returns a page of the documents that a restore would bring back, and changes nothing. */
   restore(
-    at: string | Date | NamedRequest, query: OrComputed<UrlFilters<T>> | undefined, options: PreviewOptions
+    at: string | PointInTime | NamedRequest, query: OrComputed<UrlFilters<T>> | undefined, options: PreviewOptions
   ): Promise<RestorePreview<Stored<T>>>;
   /** Restores documents that existed at a time and were deleted since; with until, it also undoes changes. */
   restore(
-    at: string | Date | NamedRequest, query?: OrComputed<UrlFilters<T>>, options?: RestoreOptions & { preview?: false }
+    at: string | PointInTime | NamedRequest, query?: OrComputed<UrlFilters<T>>, options?: RestoreOptions & { preview?: false }
   ): Promise<RestoreResult>;
   /** Creates an index. For a unique index, the call waits until the stored documents are checked. */
   putIndex(
@@ -1053,7 +1080,7 @@ export type IndexPath<T> = OrderedPath<T, AtEach | AtPosition>;
 export type TotalPath<T> = PathTo<Entries<T, AtEach | AtPosition>, number>;
 export type GroupPath<T> =
   | PathTo<RowEntries<T>, Scalar>
-  | `${PathTo<RowEntries<T>, string | Date>}[${Period}]`;
+  | `${PathTo<RowEntries<T>, string | Time>}[${Period}]`;
 
 // The rest are helpers, which this line keeps from being exported.
 export {};
@@ -1070,7 +1097,7 @@ type CheckedCalls =
   | 'where' | 'put' | 'add' | 'update' | 'patch' | 'increment' | 'delete' | 'list' | 'page' | 'summarize'
   | 'deleteWhere' | 'patchWhere' | 'restore' | 'putIndex' | 'modify';
 
-type Scalar = string | number | bigint | boolean | Date;
+type Scalar = string | number | bigint | boolean | Time;
 type Value = Scalar | object;
 type Leaf = Scalar | { toJSON(...parameters: any): unknown } | null | undefined;
 type Period = 'year' | 'month' | 'week' | 'day' | 'hour';
@@ -1124,7 +1151,7 @@ type InnerEntries<V, Path extends string, Step extends string, Dot extends strin
 type ElementEntries<E, Path extends string, Dot extends string, Depth extends 0[]> =
   Path extends unknown ? ValueEntries<E, Path, never, Dot, Depth> : never;
 
-type MetadataEntries = ['.id' | '.version' | '.updatedBy', string] | ['.updatedAt', Date];
+type MetadataEntries = ['.id' | '.version' | '.updatedBy', string] | ['.updatedAt', PointInTime];
 type RowEntries<T> = Entries<T, AtEach | AtPosition> | MetadataEntries;
 
 /** The paths of the entries that can have a value of the type V. */
@@ -1164,7 +1191,7 @@ type FieldUpdate<V> = Written<V> | Insertion<Written<V>> | Renaming | UpdateByTy
 type UpdateByType<V> =
   V extends undefined ? Removal
   : V extends number ? Increment | Extreme<V>
-  : V extends string | Date ? Extreme<string | Date>
+  : V extends string | Time ? Extreme<string | Time>
   : V extends readonly (infer E)[] ? ElementUpdate<Written<E>> | ElementRemoval<ElementCondition<E>>
   : never;
 
@@ -1172,11 +1199,11 @@ type UpdateByType<V> =
 type Operand<V> = unknown extends V ? Value : V extends null | undefined ? never : Written<V> | LongNumber<V>;
 type LongNumber<V> = number extends V ? bigint : never;
 
-/** A bound need not be one of the field's values. A Date bounds a time that is declared as a string. */
+/** A bound need not be one of the field's values. A Time bounds a time that is declared as a string. */
 type Bound<V> =
   unknown extends V ? Scalar
   : Stored<V> extends infer S
-    ? S extends string ? string | Date : S extends number ? number | bigint : S extends boolean ? boolean : never
+    ? S extends string ? string | Time : S extends number ? number | bigint : S extends boolean ? boolean : never
     : never;
 
 type Operator<V> = Equality<Operand<V>> | Comparison<Bound<V>> | Presence | OperatorByType<V>;
@@ -1202,7 +1229,7 @@ type UrlFiltersOf<All extends [string, unknown]> =
   & { [Entry in All as `${Entry[0]}[${'ne' | 'in' | 'nin'}]`]?: UrlValue<Entry[1]> | readonly UrlValue<Entry[1]>[] }
   & { [Entry in All as `${Entry[0]}[${'gt' | 'gte' | 'lt' | 'lte'}]`]?: Bound<Entry[1]> }
   & { [Entry in All as `${Entry[0]}[contains]`]?: UrlPart<Entry[1]> | readonly UrlPart<Entry[1]>[] }
-  & { [Path in PathTo<All, string | Date> as `${Path}[prefix]`]?: string }
+  & { [Path in PathTo<All, string | Time> as `${Path}[prefix]`]?: string }
   & { [Path in PathTo<All, string | readonly string[]> as `${Path}[like]`]?: string | readonly string[] }
   & { [Entry in All as `${Entry[0]}[exists]`]?: boolean };
 

@@ -1,5 +1,5 @@
 import { checkPaths } from './checks.js';
-import { afterToJson, invalid, isRecord, wellFormed } from './values.js';
+import { afterToJson, checkOrdered, invalid, isRecord, wellFormed } from './values.js';
 
 /** @import { Parameter } from '../types.js' */
 
@@ -197,6 +197,10 @@ function parametersOf(name, value) {
  */
 function filterValue(name, operator, given) {
   const subject = `The filter '${name}'`;
+  if (['gt', 'gte', 'lt', 'lte'].includes(operator)) {
+    checkOrdered(given, subject);
+  }
+
   const value = typeof given === 'bigint' ? given : afterToJson(given);
   if (value === null || typeof value === 'boolean' || typeof value === 'bigint' || Number.isFinite(value)) {
     return String(value);

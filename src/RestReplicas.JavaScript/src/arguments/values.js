@@ -78,6 +78,18 @@ export function afterToJson(value, name = '') {
 }
 
 /**
+ * Throws for a value that is stored as a string whose order is not that of the values: 'PT45M' follows 'PT10H'.
+ * @param {unknown} bound
+ * @param {string} subject
+ */
+export function checkOrdered(bound, subject) {
+  if (Object.prototype.toString.call(bound) === '[object Temporal.Duration]') {
+    const advice = "Store a number, and compare with one: duration.total('seconds').";
+    throw invalid(subject, bound, `Durations are stored as strings, which do not sort by length. ${advice}`);
+  }
+}
+
+/**
  * Returns a text that is sent as UTF-8, which has no code for half of a surrogate pair.
  * @param {string} text
  * @param {string} subject

@@ -1,7 +1,7 @@
 // Each function returns an operand of a filter as JSON text, or throws a TypeError.
 
 import { jsonCopy } from '../arguments/json.js';
-import { afterToJson, invalid, isRecord, wellFormed } from '../arguments/values.js';
+import { afterToJson, checkOrdered, invalid, isRecord, wellFormed } from '../arguments/values.js';
 
 const JSON_TYPES = ['string', 'number', 'boolean', 'null', 'array', 'object'];
 
@@ -50,6 +50,7 @@ export function valueTexts(given, subject) {
  * @param {string} subject
  */
 export function boundText(given, subject) {
+  checkOrdered(given, subject);
   const text = valueText(given, subject);
   if (isContainerText(text)) {
     throw invalid(subject, given, 'Pass a number, a string, a Date, true or false.');

@@ -3,7 +3,7 @@
 import { checkText } from '../arguments/checks.js';
 import { jsonCopy } from '../arguments/json.js';
 import { UPDATE_OPERATORS } from '../arguments/patches.js';
-import { afterToJson, invalid, isRecord } from '../arguments/values.js';
+import { afterToJson, checkOrdered, invalid, isRecord } from '../arguments/values.js';
 import { elementFilters } from '../queries/filters.js';
 import { isContainerText } from '../queries/operands.js';
 import { Condition } from '../queries/operators.js';
@@ -102,6 +102,7 @@ function amountText(amount, subject) {
  * @param {string} subject
  */
 function extremeText(bound, subject) {
+  checkOrdered(bound, subject);
   const text = literalText(bound, subject);
   if (text === 'null' || isContainerText(text)) {
     throw invalid(subject, bound, 'Pass a number, a string or a Date.');
