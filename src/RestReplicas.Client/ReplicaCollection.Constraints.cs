@@ -19,7 +19,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="name">The index's name, unique in this collection.</param>
     /// <param name="path">The property: <c>p =&gt; p.Sku</c>, a list of values, or <c>o =&gt; o.Lines.Select(l =&gt; l.Sku)</c>.</param>
     /// <param name="unique">Whether no two documents may have the same value. Null is no value.</param>
-    /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
+    /// <param name="ignoreCase">Whether a unique index takes strings for equal that differ only in case.</param>
     /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
     /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
     /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>
@@ -40,7 +40,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="name">The index's name, unique in this collection.</param>
     /// <param name="paths">Up to four properties, of which one can be a list: <c>[s =&gt; s.Room, s =&gt; s.Nights]</c>.</param>
     /// <param name="unique">Whether no two documents may have the same values. A document with a null among them has none.</param>
-    /// <param name="ignoreCase">Whether a unique index takes A to Z for a to z.</param>
+    /// <param name="ignoreCase">Whether a unique index takes strings for equal that differ only in case.</param>
     /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
     /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
     /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>

@@ -39,7 +39,7 @@ internal sealed partial class PredicateTranslator
             return Equality(call, operands[0], operands[1]);
         }
 
-        // $ieq reads the keys of an index, but knows only the case of A to Z.
+        // $ieq reads the keys of an index, but a cluster of release 1.0.2776 knows only the case of A to Z.
         var member = FindString(operands[0], call);
         var stored = Ascii.IsValid(text) && !InstantTexts.IsInstant(text)
             ? new FieldTest(member.Path, FilterOperator.Ieq, JsonText.Quote(text))

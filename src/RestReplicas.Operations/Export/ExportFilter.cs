@@ -43,7 +43,7 @@ internal sealed class ExportFilter
             throw new UserErrorException($"The filter of --where is not valid{place}. {error.Detail}");
         }
 
-        return new(json, parsed.Filter.WithInstants(InstantForms.ShortOffsets));
+        return new(json, parsed.Filter.WithCollation(Collations.Newest));
     }
 
     /// <summary>Returns the body of <c>_find</c> for one page.</summary>

@@ -57,6 +57,9 @@ public static class ClusterLevel
     /// <summary>The history stores every version that is replaced or deleted, and a version records that it created its document.</summary>
     public const int AllVersions = 9;
 
+    /// <summary>Times with a zone are instants, all letters have a case, and indexes mark documents with an array on a path.</summary>
+    public const int UnicodeCollation = 9;
+
     /// <summary>
     /// The newest level of the previous release. Every peer must read it, and a leader raises a lower level to it before it serves.
     /// </summary>

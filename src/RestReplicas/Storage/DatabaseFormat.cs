@@ -226,7 +226,7 @@ internal static class DatabaseFormat
         ) STRICT, WITHOUT ROWID;
         """,
 
-        // To the ninth level: for ClusterLevel.BulkRecords and AllVersions.
+        // To the ninth level: for ClusterLevel.BulkRecords, AllVersions and UnicodeCollation.
         """
         CREATE TABLE bulk_changes (
             number INTEGER PRIMARY KEY,
@@ -237,6 +237,7 @@ internal static class DatabaseFormat
         ) STRICT;
         CREATE TABLE all_versions (only INTEGER PRIMARY KEY CHECK (only = 1), idx INTEGER NOT NULL) STRICT;
         CREATE TABLE peak_sizes (day INTEGER PRIMARY KEY, bytes INTEGER NOT NULL) STRICT;
+        UPDATE index_contents SET state = iif(state IN (2, 3), 3, 0);
         """,
     ];
 

@@ -45,8 +45,7 @@ internal readonly record struct FileFormat(int Level)
 
     public bool HasAllVersions => Level >= ClusterLevel.AllVersions;
 
-    /// <summary>The times that indexes store, and queries compare, as instants.</summary>
-    public InstantForms Instants => InstantKey.FormsAt(Level);
+    public Collation Collation => Collations.At(Level);
 
     /// <summary>Reads the format from the file's header. Inside a transaction, it is that of the transaction's state.</summary>
     public static FileFormat Of(SqliteConnection connection)

@@ -159,8 +159,8 @@ CREATE TABLE index_entries (
     PRIMARY KEY (number, key, id)
 ) STRICT, WITHOUT ROWID;
 
--- Local. Whether a document has or had an array on the way of an index's paths. IndexShape: 1 flat, 2 crosses arrays. An index of
--- unknown shape has no row.
+-- Local. Whether the key "missing" may hide an array on the way of an index's paths. IndexShape: 1 no, 2 yes. An index of unknown shape
+-- has no row. From level 9 on, such documents have a key of their own, so only an index that is being converted can hide one.
 CREATE TABLE index_shapes (number INTEGER PRIMARY KEY, shape INTEGER NOT NULL) STRICT;
 
 

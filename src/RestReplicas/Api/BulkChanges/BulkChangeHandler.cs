@@ -160,7 +160,7 @@ public sealed class BulkChangeHandler(
             return patchProblem;
         }
 
-        BulkOperation operation = readPatch is null ? new BulkDelete() : new BulkPatch(patch!, limits, expiry);
+        BulkOperation operation = readPatch is null ? new BulkDelete() : new BulkPatch(patch!, limits, reader.Collation, expiry);
         if ((CheckConditions(context, conditions.Acks) ?? CheckBulkChange(query, list, operation)) is { } problem)
         {
             return problem;

@@ -13,7 +13,7 @@ internal sealed class ChangeExaminer(ChangeFeedRequest request, PreviousVersions
     /// <summary>The previous content after which no more is read for an entry. A small batch can delete gigabytes.</summary>
     private const int MaxPreviousBytes = 16 << 20;
 
-    private readonly ContentFilter? _filter = request.Filter?.WithInstants(history.Instants);
+    private readonly ContentFilter? _filter = request.Filter?.WithCollation(history.Collation);
     private readonly FilterEvaluator _evaluator = new();
     private long _previousBytes;
 

@@ -73,9 +73,9 @@ public sealed record ContentFilter(IReadOnlyList<Filter> OnId, IReadOnlyList<Fil
         return new([.. testsOnlyId[true]], [.. testsOnlyId[false]]);
     }
 
-    /// <inheritdoc cref="Filter.WithInstants"/>
-    public ContentFilter WithInstants(InstantForms forms) =>
-        this with { OnContent = [.. OnContent.Select(condition => condition.WithInstants(forms))] };
+    /// <inheritdoc cref="Filter.WithCollation"/>
+    public ContentFilter WithCollation(Collation collation) =>
+        this with { OnContent = [.. OnContent.Select(condition => condition.WithCollation(collation))] };
 
     private static bool IsOnId(Filter leaf) => leaf is Filter.Field condition && condition.Path.Equals(FieldPath.Id);
 

@@ -7,7 +7,7 @@ namespace RestReplicas.Api.Indexes;
 /// <param name="Path">The path of the indexed values in a document: names separated by dots.</param>
 /// <param name="Paths">Up to four paths. With <c>[]</c>, they lead into one array: <c>lines[].sku</c>.</param>
 /// <param name="Unique">Whether no two documents may have the same value.</param>
-/// <param name="IgnoreCase">Whether a unique index takes A to Z for a to z.</param>
+/// <param name="IgnoreCase">Whether a unique index takes strings for equal that differ only in case.</param>
 /// <param name="Where">Filters as in a list, with eq, ne, in or exists. A unique index concerns only the documents that match.</param>
 /// <param name="Filter">In place of <c>where</c>: a filter in JSON, without $regex, $like and paths that begin with a dot.</param>
 public sealed record IndexPath(
@@ -36,7 +36,7 @@ public sealed record IndexesBody(IReadOnlyList<IndexBody> Indexes);
 public sealed record IndexBody(
     string Name, string Path, string Version, string State, double Progress, IReadOnlyList<string> Paths, bool Unique)
 {
-    /// <summary>Whether A to Z count as a to z; only for a unique index.</summary>
+    /// <summary>Whether the case of letters is ignored; only for a unique index.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? IgnoreCase { get; init; }
 

@@ -57,7 +57,7 @@ public sealed class IndexHandler(
         }
 
         var deadline = Deadline.After(conditions.Timeout * WaitingShare);
-        var put = new ConstraintChange.PutUniqueIndex(collection, name, unique.Text);
+        var put = new ConstraintChange.PutUniqueIndex(collection, name, unique.LoggedText);
         var answer = await Define(put);
         return answer is WriteResponse written ? await WaitForCheck(put, written, deadline, context) : answer;
 
@@ -105,6 +105,12 @@ public sealed class IndexHandler(
         if (unique is { Row.State: ConstraintState.Ready } && !reader.HasUniqueEntries(unique.Row.Number) && sample.Count > 0)
         {
             return IndexHints.OfNoHolders(unique.Definition, sample);
+        }
+
+        if (unique?.Definition is { IgnoresCase: true } definition && definition.Collation < reader.Collation)
+        {
+            return "This index is from before an upgrade, and ignores only the case of A to Z. "
+                + "Create it again under another name, and then delete this one.";
         }
 
         return IndexHints.OfArrays(IndexPaths.Parse(string.Join(',', stored.Paths))!, sample);

@@ -101,7 +101,7 @@ internal sealed class IndexRequest
 
         if (Paths.Paths.Any(path => path.IsFolded))
         {
-            return Refuse<UniqueDefinition>("""A unique index takes no [folded]. For A to Z, there is "ignoreCase": true.""", "");
+            return Refuse<UniqueDefinition>("""A unique index takes no [folded]. To ignore case, write "ignoreCase": true.""", "");
         }
 
         return Paths.Paths.FirstOrDefault(path => path.IsMetadata) is { } other

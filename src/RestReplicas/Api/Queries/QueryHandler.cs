@@ -167,7 +167,7 @@ public sealed class QueryHandler(
         {
             return Problems.InvalidRequest(
                 "cursor",
-                "The cluster was upgraded after the previous page, and now sorts times chronologically. Start again without a cursor.");
+                "The cluster was upgraded after the previous page, and now sorts some values differently. Start again without a cursor.");
         }
 
         if (result is QueryResult.NeedsIndex { Stop: QueryStop.Busy })

@@ -1,12 +1,13 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>Patches each document, and skips those that the patch does not fit.</summary>
 /// <param name="expiry">When the patched documents expire; null if each keeps its own expiry.</param>
-public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expiry = null) : BulkOperation
+public sealed class BulkPatch(Patch patch, DocumentOptions limits, Collation collation, Expiry? expiry = null) : BulkOperation
 {
     public Patch Patch => patch;
 
@@ -19,7 +20,7 @@ public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expir
     {
         try
         {
-            var (body, _) = patch.Apply(document.Body, limits, new WorkBudget(limits.MaxPatchWork));
+            var (body, _) = patch.Apply(document.Body, limits, collation, new WorkBudget(limits.MaxPatchWork));
             return body is null ? null : document with { Body = body };
         }
         catch (WorkBudgetException)
@@ -31,7 +32,7 @@ public sealed class BulkPatch(Patch patch, DocumentOptions limits, Expiry? expir
     public override Decision Decide(string collection, StoredDocument document, WorkBudget work)
     {
         work.Allow(4L * document.Body.Length); // enough for ordinary patches, so that only costly ones use up the limit
-        var (body, fault) = patch.Apply(document.Body, limits, work);
+        var (body, fault) = patch.Apply(document.Body, limits, collation, work);
         if (fault is not null)
         {
             var place = fault is { Operator: null, Target: not "" } ? $"At {fault.Target}: " : "";

@@ -101,7 +101,7 @@ internal sealed class FirstMatchSearch(
     /// <summary>Returns a document as the update will leave it.</summary>
     private StoredDocument Predict(StoredDocument before)
     {
-        if (update.Template.Patch.Apply(before.Body, limits, WorkBudget.OfBytes(limits.MaxPatchWork)).Body is not { } body)
+        if (update.Template.Patch.Apply(before.Body, limits, reader.Collation, WorkBudget.OfBytes(limits.MaxPatchWork)).Body is not { } body)
         {
             return before;
         }
@@ -124,7 +124,7 @@ internal sealed class FirstMatchSearch(
 
     private OrderBound BoundAt(StoredDocument document)
     {
-        var order = Query.Order with { Instants = InstantForms.ShortOffsets };
+        var order = Query.Order with { Collation = reader.Collation };
         return new OrderBound(order, order.PositionOf(document.ToListed()));
     }
 

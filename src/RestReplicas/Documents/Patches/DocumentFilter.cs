@@ -7,6 +7,7 @@ namespace RestReplicas.Documents.Patches;
 /// <summary>The filter of an update, as a condition on one document.</summary>
 public sealed class DocumentFilter(string collection, JsonFilter where)
 {
+    private readonly CollatedFilter _collated = new(where.Filter);
     private readonly bool _usesSchema = where.Filter.Leaves.Any(leaf => leaf is Filter.FitsSchema);
 
     /// <inheritdoc cref="JsonFilter.Bytes"/>
@@ -33,7 +34,7 @@ public sealed class DocumentFilter(string collection, JsonFilter where)
         var schema = _usesSchema ? reader.CompileSchema(collection) : null;
         using var evaluator = new FilterEvaluator { FitsSchema = schema is null ? null : schema.Fits };
         evaluator.Budget.Refill(work.Remaining);
-        var matches = evaluator.MeetsAll([where.Filter.WithInstants(InstantForms.ShortOffsets)], document.ToListed());
+        var matches = evaluator.MeetsAll([_collated[reader.Collation]], document.ToListed());
         work.Refill(evaluator.Budget.Remaining);
         return work.IsSpent ? throw new WorkBudgetException() : matches;
     }

@@ -58,7 +58,7 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return Update(patch, basis, work);
         }
 
-        var (created, refusal) = upsert.Create(limits, work);
+        var (created, refusal) = upsert.Create(limits, reader.Collation, work);
         if (refusal is not null)
         {
             return Computation.Of(refusal);
@@ -127,7 +127,7 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return Computation.Of([other with { Condition = unchanged }]);
         }
 
-        var (body, fault) = patch.Patch.Apply(document.Body, limits, work);
+        var (body, fault) = patch.Patch.Apply(document.Body, limits, reader.Collation, work);
         if (fault is not null)
         {
             return Refuse(put, document.Version, new Refusal.PatchFailed(fault));
@@ -175,7 +175,7 @@ public sealed class DocumentPatcher(DocumentReader reader, Scheduler scheduler, 
             return patch.TryAgainAt(value.LockId, waitsForQueued: true);
         }
 
-        if (new UnindexedArrays(value.Index, reader).Check(patch.Where!.Filter, work) is { } unseen)
+        if (new UnindexedMatches(value, reader).Check(patch.Where!.Filter, created, work) is { } unseen)
         {
             return Computation.Of(unseen);
         }

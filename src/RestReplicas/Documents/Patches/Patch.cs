@@ -1,6 +1,7 @@
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches.Updates;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Documents.Patches;
 
@@ -38,7 +39,7 @@ public abstract record Patch
 
         /// <summary>Returns the new document of an upsert, or the error.</summary>
         /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
-        public (byte[]? Body, PatchError? Fault) Create(UpsertSeed seed, DocumentOptions limits, WorkBudget work)
+        public (byte[]? Body, PatchError? Fault) Create(UpsertSeed seed, DocumentOptions limits, Collation collation, WorkBudget work)
         {
             var (start, fault) = Preparation.Initial is { } initial ? seed.ApplyTo(initial, limits, work) : (seed.Document.ToArray(), null);
             if (start is null)
@@ -46,16 +47,18 @@ public abstract record Patch
                 return (null, fault);
             }
 
-            (var after, fault) = new UpdateApplier(EditableValue.Of(start), ArrayFilters, isNew: true, limits.MaxBytes, work).Apply(Tree);
+            var applier = new UpdateApplier(EditableValue.Of(start), ArrayFilters, isNew: true, limits.MaxBytes, collation, work);
+            (var after, fault) = applier.Apply(Tree);
             return after is null ? (null, fault) : Write(after, limits);
         }
 
-        internal (EditableValue? Result, PatchError? Fault) ApplyToStored(EditableValue document, DocumentOptions limits, WorkBudget work)
+        internal (EditableValue? Result, PatchError? Fault) ApplyToStored(
+            EditableValue document, DocumentOptions limits, Collation collation, WorkBudget work)
         {
             var (filled, fault) = Preparation.Fill(document, limits, work);
-            fault ??= Preparation.Check(filled!, work);
+            fault ??= Preparation.Check(filled!, collation, work);
             return fault is null
-                ? new UpdateApplier(filled!, ArrayFilters, isNew: false, limits.MaxBytes, work).Apply(Tree)
+                ? new UpdateApplier(filled!, ArrayFilters, isNew: false, limits.MaxBytes, collation, work).Apply(Tree)
                 : (null, fault);
         }
     }
@@ -101,7 +104,7 @@ public abstract record Patch
 
     /// <summary>Returns the new document, or the error.</summary>
     /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>
-    public (byte[]? Body, PatchError? Fault) Apply(ReadOnlyMemory<byte> document, DocumentOptions limits, WorkBudget work)
+    public (byte[]? Body, PatchError? Fault) Apply(ReadOnlyMemory<byte> document, DocumentOptions limits, Collation collation, WorkBudget work)
     {
         work.Read(document.Length);
         var before = EditableValue.Of(document);
@@ -109,7 +112,7 @@ public abstract record Patch
         {
             Merge merge => (MergePatch.Apply(before, merge.Value, work), null),
             Operations patch => new JsonPatchApplier(limits.MaxBytes, limits.MaxDepth, work).Apply(before, patch.Made),
-            Update update => update.ApplyToStored(before, limits, work),
+            Update update => update.ApplyToStored(before, limits, collation, work),
             _ => throw new InvalidOperationException("a patch of an unknown kind"),
         };
         return after is null ? (null, fault) : Write(after, limits);

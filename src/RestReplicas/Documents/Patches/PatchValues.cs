@@ -46,21 +46,21 @@ internal static class PatchValues
         return ExactSum.Parse(number.Text.Span)?.MultiplyBy(exactFactor) is { } product ? Write(product, work) : null;
     }
 
-    public static int Compare(EditableValue scalar, EditableValue other, WorkBudget work) => scalar.Kind == other.Kind
-        ? KeyOf(scalar, work).AsSpan().SequenceCompareTo(KeyOf(other, work))
+    public static int Compare(EditableValue scalar, EditableValue other, Collation collation, WorkBudget work) => scalar.Kind == other.Kind
+        ? KeyOf(scalar, collation, work).AsSpan().SequenceCompareTo(KeyOf(other, collation, work))
         : Array.IndexOf(Ranks, scalar.Kind) - Array.IndexOf(Ranks, other.Kind);
 
     /// <summary>
     /// Returns the same bytes for values that filters call equal. The keys of numbers and of strings sort like the values.
     /// </summary>
-    public static byte[] KeyOf(EditableValue value, WorkBudget work)
+    public static byte[] KeyOf(EditableValue value, Collation collation, WorkBudget work)
     {
         work.Read(value.Size);
         if (!value.IsContainer)
         {
             var reader = new Utf8JsonReader(value.Text.Span);
             reader.Read();
-            return InstantKey.Of(ValueKey.Of(ref reader));
+            return InstantKey.Of(ValueKey.Of(ref reader), collation);
         }
 
         using var tree = new JsonTree();

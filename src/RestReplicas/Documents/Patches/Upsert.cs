@@ -1,4 +1,5 @@
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Reader;
@@ -11,6 +12,8 @@ namespace RestReplicas.Documents.Patches;
 /// </summary>
 public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry, string newId)
 {
+    internal const string ReplaceIndex = "Create the index again under another name, and then delete the old one.";
+
     private const string Parameter = "upsert";
 
     /// <summary>The expiry of a new document.</summary>
@@ -21,9 +24,9 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry,
 
     /// <summary>Returns the new document, or the refusal.</summary>
     /// <exception cref="WorkBudgetException">The update takes too much work.</exception>
-    internal (byte[]? Body, WriteResult? Refusal) Create(DocumentOptions limits, WorkBudget work)
+    internal (byte[]? Body, WriteResult? Refusal) Create(DocumentOptions limits, Collation collation, WorkBudget work)
     {
-        var (body, fault) = update.Create(seed, limits, work);
+        var (body, fault) = update.Create(seed, limits, collation, work);
         return (body, fault is null ? null : new DocumentRefusal.CannotCreate(fault));
     }
 
@@ -42,11 +45,22 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry,
                 + "$elemMatch, ranges and negations name no value. With those, leave 'upsert' out, and POST the document after a 404.");
         }
 
-        if (named.Find(each => each.IsHeldBy(created)) is not { } value)
+        var held = named.FindAll(each => each.IsHeldBy(created));
+        if (held is [])
         {
             return Refuse(
                 $"The new document would not have the value that 'where' names in the unique index '{named[0].Index.Row.Name}', so each "
                 + "request would create another one. The update must keep that value, and the document must match the index's filter.");
+        }
+
+        // While an index is being replaced, the new one is used only when it is ready.
+        var candidates = held.Where((each, age) => age == 0 || each.Index.Row.State == ConstraintState.Ready);
+        var (value, fit) = candidates.Select(each => (Value: each, Fit: each.FitTo(reader.Collation, created))).MinBy(each => each.Fit);
+        if (fit == CollationFit.Differs)
+        {
+            return Refuse(
+                $"The unique index '{value.Index.Row.Name}' is from before an upgrade. It ignores only the case of A to Z, and takes a "
+                + $"time with a zone for a string, so an upsert by this value could create a second match. {ReplaceIndex}");
         }
 
         return (value, FindObstacle(value.Index.Row));
@@ -66,15 +80,4 @@ public sealed class Upsert(UpsertSeed seed, Patch.Update update, Expiry? expiry,
         var comparesAlike = index.Definition.IgnoresCase || !seed.IgnoresCase;
         return comparesAlike && index.Definition.KeysWithoutFilter(seed.Document.Span) is [var key] ? new(index, key) : null;
     }
-}
-
-/// <summary>A value of a unique index.</summary>
-internal sealed record UniqueValue(UniqueIndex Index, UniqueKey Key)
-{
-    public UniqueEntry UniqueEntry => new(Index.Row.Number, Key);
-
-    /// <summary>Upserts lock this id while no document holds the value. No document can have it.</summary>
-    public string LockId => $"{Index.Row.Number}/{Convert.ToHexString(Key.ToBytes())}";
-
-    public bool IsHeldBy(ReadOnlySpan<byte> body) => Index.Definition.KeysOf(body)?.Contains(Key) == true;
 }

@@ -42,10 +42,11 @@ public sealed record UpsertSeed(ReadOnlyMemory<byte> Document, bool IgnoresCase)
 
     /// <summary>Returns a document in which the equalities hold, or the error.</summary>
     internal (byte[]? Body, PatchError? Fault) ApplyTo(EditableValue document, DocumentOptions limits, WorkBudget work) =>
-        new Patch.Update(Equalities, pulled: null, ArrayFilters.None, Preparation.None).Apply(document.Text, limits, work);
+        new Patch.Update(Equalities, pulled: null, ArrayFilters.None, Preparation.None)
+            .Apply(document.Text, limits, Collations.Newest, work); // $set compares nothing
 
     private static bool IsOneValue(EditableValue list) =>
-        list.Members.DistinctBy(element => PatchValues.KeyOf(element.Value, Unlimited), ValueKey.Comparer).Count() == 1;
+        list.Members.DistinctBy(element => PatchValues.KeyOf(element.Value, Collations.Newest, Unlimited), ValueKey.Comparer).Count() == 1;
 
     private static IEnumerable<UpdateOperation> EqualitiesOf(EditableValue filter) => filter.Members.SelectMany(member => member switch
     {

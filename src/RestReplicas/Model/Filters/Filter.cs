@@ -52,13 +52,14 @@ public abstract record Filter
     internal static Filter ElementIs(params ValueKey.Kind[] kinds) =>
         new Field(FieldPath.Element, new ValueTest.InRanges([.. kinds.Select(kind => KeyRange.OfType(kind))]));
 
-    /// <summary>Returns the same filter for a state that compares times as instants.</summary>
-    public Filter WithInstants(InstantForms forms) => this switch
+    /// <summary>Returns the same filter for a state with a collation.</summary>
+    public Filter WithCollation(Collation collation) => this switch
     {
-        AllOf(var parts) => new AllOf([.. parts.Select(part => part.WithInstants(forms))]),
-        AnyOf(var parts) => new AnyOf([.. parts.Select(part => part.WithInstants(forms))]),
-        Negation(var part) => new Negation(part.WithInstants(forms)),
-        Field { Path.IsMetadata: false } field => field with { Test = field.Test.WithInstants(forms) },
+        AllOf(var parts) => new AllOf([.. parts.Select(part => part.WithCollation(collation))]),
+        AnyOf(var parts) => new AnyOf([.. parts.Select(part => part.WithCollation(collation))]),
+        Negation(var part) => new Negation(part.WithCollation(collation)),
+        Field field when !field.Path.IsMetadata || field.Test is ValueTest.SameIgnoringCase =>
+            field with { Test = field.Test.WithCollation(collation) },
         _ => this,
     };
 

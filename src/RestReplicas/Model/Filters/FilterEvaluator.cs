@@ -214,7 +214,7 @@ internal sealed class FilterEvaluator : IDisposable
 
     private bool IsIn(ValueTest.InRanges ranges, ReadOnlySpan<byte> key)
     {
-        var isConverted = ranges.Instants != InstantForms.None && InstantKey.MayBeTime(key);
+        var isConverted = ranges.Collation != Collation.Plain && InstantKey.MayBeTime(key);
         return (!isConverted || Budget.Spend(InstantCost)) && ranges.Include(key);
     }
 

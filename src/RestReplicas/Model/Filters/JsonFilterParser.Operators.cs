@@ -223,7 +223,7 @@ internal sealed partial class JsonFilterParser
     }
 
     private ValueTest.SameIgnoringCase ReadCaseless(FieldPath path, int value) =>
-        new(ValueKey.WithoutCase(ValueKey.OfString(ReadText(path, "$ieq", value))));
+        new(ValueKey.OfString(ReadText(path, "$ieq", value)), Collations.Newest);
 
     private ValueTest.InRanges ReadPrefix(FieldPath path, int value)
     {

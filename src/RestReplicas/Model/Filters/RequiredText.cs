@@ -30,7 +30,7 @@ internal sealed class RequiredText
     private static byte[] ValueOf(Filter.Field field)
     {
         if (field is not { Path.IsMetadata: false, Test: ValueTest.InRanges test }
-            || test is not { IsComparison: false, Instants: InstantForms.None, Ranges: [{ IsPoint: true } key] }
+            || test is not { IsComparison: false, Collation: Collation.Plain, Ranges: [{ IsPoint: true } key] }
             || key.From is not [(byte)ValueKey.Kind.String, .. var text])
         {
             return [];

@@ -9,9 +9,9 @@ internal abstract partial class TimeBound
     public abstract KeyRange Keys { get; }
 
     /// <summary>Returns null for an instant, and for a value that is no time.</summary>
-    public static TimeBound? Read(FieldPath path, byte[] key, DateTimeZone? zone, bool isFromUrl)
+    public static TimeBound? Read(FieldPath path, byte[] key, DateTimeZone? zone, Collation collation, bool isFromUrl)
     {
-        if (ValueKey.TextOf(key).IsEmpty || InstantKey.OfBound(key, InstantForms.ShortOffsets, isFromUrl) != key)
+        if (ValueKey.TextOf(key).IsEmpty || InstantKey.OfBound(key, collation, isFromUrl) != key)
         {
             return null;
         }
@@ -23,7 +23,7 @@ internal abstract partial class TimeBound
         }
 
         var written = Encoding.UTF8.GetString(text);
-        return LooksLikeTime().IsMatch(written) && !SortsAsTime(text) ? new ForeignTimeBound(path, written) : null;
+        return LooksLikeTime().IsMatch(written) && !SortsAsTime(text) ? new ForeignTimeBound(path, written, collation) : null;
     }
 
     /// <summary>Returns the key of a stored value in the form that is compared with <see cref="Keys"/>.</summary>
@@ -52,8 +52,8 @@ internal abstract partial class TimeBound
     }
 }
 
-/// <summary>A time as Java, Go or Ruby print it, or one like <c>2026-3-1</c>. It is compared as text, but never with RFC 3339.</summary>
-internal sealed class ForeignTimeBound(FieldPath path, string text) : TimeBound
+/// <summary>A time as Go or Ruby print it, or one like <c>2026-3-1</c>. It is compared as text, but never with RFC 3339.</summary>
+internal sealed class ForeignTimeBound(FieldPath path, string text, Collation collation) : TimeBound
 {
     private const int MaxProbes = 4;
 
@@ -75,7 +75,7 @@ internal sealed class ForeignTimeBound(FieldPath path, string text) : TimeBound
     {
         var stored = key.ToArray();
         var isLocal = new TimeText(ValueKey.TextOf(key)) is { IsLocal: true, Precision: >= TimePrecision.Day };
-        if (!isLocal && InstantKey.Of(stored) == stored)
+        if (!isLocal && InstantKey.Of(stored, collation) == stored)
         {
             return key;
         }

@@ -24,6 +24,9 @@ public sealed class IndexPaths
     /// <summary>Whether a path leads to each element of an array, so that a document can have several entries.</summary>
     public bool HasEach { get; }
 
+    /// <summary>Whether a path leads through a field, which could hold an array.</summary>
+    public bool IsNested => Paths.Any(ArrayCrossing.IsPossible);
+
     /// <summary>Returns null if an index cannot have these paths; <paramref name="error"/> says why.</summary>
     public static IndexPaths? Of(IReadOnlyList<FieldPath> paths, out string error)
     {
@@ -55,17 +58,17 @@ public sealed class IndexPaths
     }
 
     /// <summary>The keys under which the index has the document: one, or one for each member of the array.</summary>
-    public IReadOnlyList<byte[]> KeysOf(in ListedDocument document, InstantForms instants)
+    public IReadOnlyList<byte[]> KeysOf(in ListedDocument document, Collation collation)
     {
         if (!HasEach)
         {
-            return [OnlyKeyOf(document, instants)];
+            return [OnlyKeyOf(document, collation)];
         }
 
         var values = new IReadOnlyList<byte[]>[Count];
         for (var part = 0; part < Count; part++)
         {
-            values[part] = document.IndexKeys(Paths[part], instants);
+            values[part] = document.IndexKeys(Paths[part], collation);
         }
 
         var keys = new List<byte[]>();
@@ -84,6 +87,32 @@ public sealed class IndexPaths
         return keys is [_] ? keys : [.. keys.Distinct(ValueKey.Comparer)];
     }
 
+    /// <summary>The keys of a document in all collations. An index that is being converted has it under some of them.</summary>
+    public IReadOnlyList<byte[]> KeysInAnyCollation(in ListedDocument document)
+    {
+        var keys = new HashSet<byte[]>(ValueKey.Comparer);
+        foreach (var collation in Collations.All)
+        {
+            keys.UnionWith(KeysOf(document, collation));
+        }
+
+        return [.. keys];
+    }
+
+    /// <summary>Whether a document has an array on the way of one of the paths (<see cref="ArrayCrossing"/>).</summary>
+    public bool CrossArrayIn(ReadOnlySpan<byte> body)
+    {
+        for (var part = 0; part < Count; part++)
+        {
+            if (ArrayCrossing.IsIn(body, Paths[part]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Whether two bodies have the same text at all paths, and so the same keys. False for metadata or damaged JSON.</summary>
     public bool AreWrittenAlike(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
     {
@@ -92,7 +121,13 @@ public sealed class IndexPaths
             for (var part = 0; part < Count; part++)
             {
                 var path = Paths[part].IsEach ? Paths[part].Array : Paths[part];
-                if (path.IsMetadata || !path.TextIn(one).SequenceEqual(path.TextIn(other)))
+                var text = path.IsMetadata ? [] : path.TextIn(one);
+                if (path.IsMetadata || !text.SequenceEqual(path.TextIn(other)))
+                {
+                    return false;
+                }
+
+                if (text.IsEmpty && ArrayCrossing.IsIn(one, path) != ArrayCrossing.IsIn(other, path))
                 {
                     return false;
                 }
@@ -141,12 +176,12 @@ public sealed class IndexPaths
 
     public override string ToString() => Text;
 
-    private byte[] OnlyKeyOf(in ListedDocument document, InstantForms instants)
+    private byte[] OnlyKeyOf(in ListedDocument document, Collation collation)
     {
-        var key = document.SortKeyAt(Paths[^1], instants);
+        var key = document.SortKeyAt(Paths[^1], collation);
         for (var part = Count - 2; part >= 0; part--)
         {
-            key = [.. IndexKey.Escape(document.SortKeyAt(Paths[part], instants)), .. IndexKey.Separator, .. key];
+            key = [.. IndexKey.Escape(document.SortKeyAt(Paths[part], collation)), .. IndexKey.Separator, .. key];
         }
 
         return key;

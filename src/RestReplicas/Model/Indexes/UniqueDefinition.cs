@@ -7,7 +7,7 @@ namespace RestReplicas.Model.Indexes;
 /// must be the same in every release and runtime: <c>UniqueKeys.tsv</c> in the tests has examples that must never change.
 /// </summary>
 /// <param name="Paths">Paths to members of the document.</param>
-/// <param name="IgnoresCase">Whether A to Z are equal to a to z.</param>
+/// <param name="IgnoresCase">Whether strings are equal if they differ only in case (<see cref="CaselessKey"/>).</param>
 public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereClause Where)
 {
     /// <summary>The maximum number of different values that a document holds in one index.</summary>
@@ -19,22 +19,52 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     /// <summary>The same for the documents that a client's entry replaces or deletes. It is more than one document can hold.</summary>
     public const int MaxFormerValuesInEntry = 30_000;
 
-    /// <summary>The form in the log and in the file.</summary>
-    public string Text => $"{Paths.Text}\n{(IgnoresCase ? "i" : "")}{(Where.IsJson ? "j" : "")}\n{Where.Text}";
+    private const char IgnoresCaseFlag = 'i';
+    private const char JsonFlag = 'j';
+    private const char UnicodeFlag = 'u';
+
+    /// <summary>The collation of the level at which the index was created. The index keeps it for ever.</summary>
+    public Collation Collation { get; private init; } = Collations.Newest;
+
+    /// <summary>The form in the file.</summary>
+    public string Text =>
+        $"{Paths.Text}\n{Flag(IgnoresCase, IgnoresCaseFlag)}{Flag(Where.IsJson, JsonFlag)}"
+        + $"{Flag(Collation == Collation.Unicode, UnicodeFlag)}\n{Where.Text}";
+
+    /// <summary>The form in the log. It names no collation: the level at which the entry is applied decides that.</summary>
+    public string LoggedText => WithCollation(Collation.ShortOffsets).Text;
 
     /// <summary>Whether the index has neither a filter nor a path with <c>[]</c>.</summary>
     public bool IsPlain => Where.Text == "" && !Paths.HasEach;
 
     /// <summary>Parses <see cref="Text"/>. Returns null if it is not valid.</summary>
-    public static UniqueDefinition? Parse(string text) =>
-        text.Split('\n', 3) is [var first, ("" or "i" or "j" or "ij") and var flags, var last]
-        && IndexPaths.Parse(first) is { } paths
-        && ParseWhere(last, isJson: flags.EndsWith('j')) is { } where
-            ? new(paths, IgnoresCase: flags.StartsWith('i'), where)
-            : null;
+    public static UniqueDefinition? Parse(string text)
+    {
+        if (text.Split('\n', 3) is not [var first, var flags, var last]
+            || flags is not ("" or "i" or "j" or "ij" or "u" or "iu" or "ju" or "iju")
+            || IndexPaths.Parse(first) is not { } paths
+            || ParseWhere(last, isJson: flags.Contains(JsonFlag)) is not { } where)
+        {
+            return null;
+        }
 
+        var collation = flags.Contains(UnicodeFlag) ? Collation.Unicode : Collation.ShortOffsets;
+        return new UniqueDefinition(paths, flags.Contains(IgnoresCaseFlag), where).WithCollation(collation);
+    }
+
+    public UniqueDefinition WithCollation(Collation collation) =>
+        this with { Collation = collation, Where = Where.WithCollation(collation) };
+
+    /// <summary>The collation does not count, so that a program can put an index of an earlier level at each start.</summary>
     public bool IsSameAs(UniqueDefinition other) =>
         Paths.Text == other.Paths.Text && IgnoresCase == other.IgnoresCase && Where.IsSameAs(other.Where);
+
+    /// <summary>Returns the keys of the strings at the index's paths, as they are written.</summary>
+    public IEnumerable<byte[]> StringsIn(ReadOnlyMemory<byte> body) =>
+        from path in Paths.Paths
+        from key in path.IsEach ? ValueKey.OfEach(body.Span, path) : [ValueKey.Of(body.Span, path)]
+        where !ValueKey.TextOf(key).IsEmpty
+        select ValueKey.OfString(ValueKey.TextOf(key));
 
     /// <summary>Returns the keys of the values that a document holds, each once; null if they exceed <see cref="MaxValues"/>.</summary>
     public List<UniqueKey>? KeysOf(ReadOnlySpan<byte> body) =>
@@ -72,6 +102,8 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
 
         return true;
     }
+
+    private static string Flag(bool isSet, char flag) => isSet ? flag.ToString() : "";
 
     private static WhereClause? ParseWhere(string text, bool isJson) =>
         isJson ? WhereClause.ParseJson(text, FilterRules.OfStoredIndex, out _) : WhereClause.Parse(text, FilterRules.OfStoredIndex, out _);
@@ -119,7 +151,7 @@ public sealed record UniqueDefinition(IndexPaths Paths, bool IgnoresCase, WhereC
     /// <summary>Returns the form in which equal values have equal bytes; null if nobody can hold the value.</summary>
     private byte[]? Normalize(byte[] key) => (ValueKey.Kind)key[0] switch
     {
-        ValueKey.Kind.String => IgnoresCase ? ValueKey.WithoutCase(key) : InstantKey.Of(key, InstantForms.ShortOffsets),
+        ValueKey.Kind.String => IgnoresCase ? CaselessKey.Of(key, Collation) : InstantKey.Of(key, Collation),
         _ => CanBeHeld(key) ? key : null,
     };
 }

@@ -11,15 +11,19 @@ public sealed partial class WhereClause
 
     private static readonly string[] Operators = ["eq", "ne", "in", "exists"];
 
+    /// <summary>The filters as they were parsed, without a collation.</summary>
+    private readonly List<Filter> _parsed;
+
     private readonly List<Filter> _filters;
 
     /// <summary>The same for clauses that have the same filters, whatever their order and encoding.</summary>
     private readonly List<string> _canonical;
 
-    private WhereClause(string text, IEnumerable<Filter> filters, List<string> canonical)
+    private WhereClause(string text, IEnumerable<Filter> filters, List<string> canonical, Collation collation = Collations.Newest)
     {
         Text = text;
-        _filters = [.. filters.Select(filter => filter.WithInstants(InstantForms.ShortOffsets))];
+        _parsed = [.. filters];
+        _filters = _parsed.ConvertAll(filter => filter.WithCollation(collation));
         _canonical = canonical;
     }
 
@@ -70,6 +74,9 @@ public sealed partial class WhereClause
             ? new(json, parsed.Filter.Conjuncts, [Convert.ToHexString(parsed.Canonical)]) { IsJson = true }
             : null;
     }
+
+    /// <summary>Returns the clause with the meaning that it has in a collation. A parsed clause has the newest.</summary>
+    public WhereClause WithCollation(Collation collation) => new(Text, _parsed, _canonical, collation) { IsJson = IsJson, Given = Given };
 
     public bool Holds(in ListedDocument document) => FilterEvaluator.Holds(_filters, document);
 

@@ -59,23 +59,31 @@ public sealed record DocumentQuery(string Collection, IReadOnlyList<Filter> Filt
     public int Size =>
         Leaves.Sum(leaf => leaf is Filter.Field { Test: ValueTest.InRanges { Ranges.Count: > 1 and var count } } ? count : 1);
 
-    /// <summary>Returns the same query for a state that compares times as instants.</summary>
-    public DocumentQuery WithInstants(InstantForms forms) =>
-        this with { Filters = [.. Filters.Select(filter => filter.WithInstants(forms))], Order = Order with { Instants = forms } };
+    /// <summary>Returns the same query for a state with a collation.</summary>
+    public DocumentQuery WithCollation(Collation collation) =>
+        this with
+        {
+            Filters = [.. Filters.Select(filter => filter.WithCollation(collation))],
+            Order = Order with { Collation = collation },
+        };
 }
 
 /// <summary>The position of a document in a list.</summary>
 /// <param name="Keys">Keys of the values that the list is sorted by, cut to <see cref="ValueKey.MaxLength"/>.</param>
 public sealed record QueryPosition(IReadOnlyList<byte[]> Keys, string Id)
 {
-    /// <summary>Whether the position is of an order with <see cref="InstantForms.ShortOffsets"/>.</summary>
-    public bool HasShortOffsets { get; init; }
+    /// <summary>Whether the position is of an order with <see cref="Collation.Unicode"/>.</summary>
+    public bool IsUnicode { get; init; }
 
     /// <summary>In the cursor of a bulk change, the position of its first step; null if the next step begins a request.</summary>
     public Position? FirstStep { get; init; }
 
     /// <summary>In the cursor of a bulk change, its record; null if it has none. The change continues where the record is.</summary>
     public RecordMark? Record { get; init; }
+
+    /// <summary>Whether <see cref="Collation.Unicode"/> can move a document from one side of a key to the other.</summary>
+    public static bool DependsOnCollation(byte[] key) =>
+        InstantKey.Candidates.Contains(key) || key is [(byte)ValueKey.Kind.Missing or (byte)ValueKey.Kind.InArray];
 }
 
 public sealed record SortPath(FieldPath Path, bool Descending);
@@ -88,8 +96,7 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
 {
     public const int MaxPaths = 4;
 
-    /// <summary>The times that are sorted as instants (<see cref="InstantKey"/>).</summary>
-    public InstantForms Instants { get; init; }
+    public Collation Collation { get; init; }
 
     /// <summary>The paths before the id.</summary>
     public IEnumerable<FieldPath> ValuePaths => Paths.Select(by => by.Path).TakeWhile(path => !path.Equals(FieldPath.Id));
@@ -104,22 +111,20 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
         var keys = new byte[Paths.Count][];
         for (var i = 0; i < keys.Length; i++)
         {
-            keys[i] = document.SortKeyAt(Paths[i].Path, Instants);
+            keys[i] = document.SortKeyAt(Paths[i].Path, Collation);
         }
 
         return PositionOf(keys, document.Id);
     }
 
-    public QueryPosition PositionOf(byte[][] keys, string id) =>
-        new(keys, id) { HasShortOffsets = keys.Length > 0 && Instants == InstantForms.ShortOffsets };
+    public QueryPosition PositionOf(byte[][] keys, string id) => new(keys, id) { IsUnicode = Collation >= Collation.Unicode };
 
     /// <summary>
-    /// Whether the position belongs to this order. False if the cluster's level was raised since the previous page,
-    /// and times now sort differently.
+    /// Whether the position belongs to this order. False if the cluster's level was raised since the previous page, and documents may
+    /// have moved past the position.
     /// </summary>
     public bool Includes(QueryPosition position) =>
-        position.Keys.Zip(Paths)
-            .All(by => by.Second.Path.IsMetadata || by.Second.Path.IsFolded || IsKeyOfThisOrder(by.First, position.HasShortOffsets));
+        position.IsUnicode == (Collation >= Collation.Unicode) || !position.Keys.Zip(Paths, MayBePassed).Contains(true);
 
     /// <summary>Whether a position follows <paramref name="after"/>, but not <paramref name="last"/>. Null is no bound.</summary>
     public bool IsBetween(QueryPosition position, QueryPosition? after, QueryPosition? last) =>
@@ -134,7 +139,7 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
         }
 
         var (path, isDescending) = Paths[0];
-        var key = document.SortKeyAt(path, Instants);
+        var key = document.SortKeyAt(path, Collation);
         var direction = isDescending ? -1 : 1;
         return (after is not null && direction * key.AsSpan().SequenceCompareTo(after.Keys[0]) < 0)
             || (last is not null && direction * key.AsSpan().SequenceCompareTo(last.Keys[0]) > 0);
@@ -154,15 +159,7 @@ public sealed record QueryOrder(IReadOnlyList<SortPath> Paths) : IComparer<Query
         return IsDescending ? -byId : byId;
     }
 
-    /// <summary>Whether a time in the key has the form by which this order sorts: converted to UTC, or as it was written.</summary>
-    private bool IsKeyOfThisOrder(byte[] key, bool hasShortOffsets)
-    {
-        if (InstantKey.MayBeInstant(key))
-        {
-            // The times with short offsets may have moved past the key.
-            return Instants == (hasShortOffsets ? InstantForms.ShortOffsets : InstantForms.Rfc3339);
-        }
-
-        return InstantKey.Of(key, Instants) == key;
-    }
+    private static bool MayBePassed(byte[] key, SortPath by) =>
+        QueryPosition.DependsOnCollation(key)
+        && (ValueKey.TextOf(key).IsEmpty ? ArrayCrossing.IsPossible(by.Path) : by.Path is { IsMetadata: false, IsFolded: false });
 }

@@ -1,31 +1,19 @@
-namespace RestReplicas.Storage.Indexes;
+namespace RestReplicas.Model.Values;
 
 /// <summary>
-/// Finds documents in which an index and a filter in JSON see different values. If <c>lines</c> is an array, an index on <c>lines.sku</c>
-/// has the document under the key "missing", while the filter looks into the elements.
+/// Finds documents in which a path and a filter see different values. If <c>lines</c> is an array, the path <c>lines.sku</c> of an index or
+/// a sort leads nowhere, while a filter looks into the elements.
 /// </summary>
 internal static class ArrayCrossing
 {
     /// <summary>Whether a path leads through a field, which could hold an array.</summary>
-    public static bool IsPossible(IndexPaths paths) => paths.Paths.Any(IsNested);
-
-    public static bool IsIn(ReadOnlySpan<byte> body, IndexPaths paths)
-    {
-        for (var part = 0; part < paths.Count; part++)
-        {
-            if (IsIn(body, paths.Paths[part]))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public static bool IsPossible(FieldPath path) =>
+        path.IsEach ? IsPossible(path.Array) || IsPossible(path.InElement) : path.Names.Count > 1;
 
     /// <summary>Whether an array is on the way of the path. An array at its end is not, nor one with a position or <c>[]</c>.</summary>
     public static bool IsIn(ReadOnlySpan<byte> body, FieldPath path)
     {
-        if (!IsNested(path) || !body.Contains((byte)'['))
+        if (!IsPossible(path) || !body.Contains((byte)'['))
         {
             return false;
         }
@@ -48,9 +36,29 @@ internal static class ArrayCrossing
         }
     }
 
+    /// <summary>Replaces the keys "missing" that hide an array by <see cref="ValueKey.InArray"/>.</summary>
+    /// <param name="keys">The result of <see cref="ValueKey.OfEach"/>.</param>
+    public static void MarkIn(List<byte[]> keys, ReadOnlySpan<byte> body, FieldPath path)
+    {
+        if (keys is [[(byte)ValueKey.Kind.Missing]])
+        {
+            keys[0] = IsIn(body, path.Array) ? ValueKey.InArray : keys[0];
+            return;
+        }
+
+        var elements = IsPossible(path.InElement) ? ArrayElements.Of(body, path.Array, keys.Count) : [];
+        for (var i = 0; i < elements.Count; i++)
+        {
+            if (keys[i] is [_, (byte)ValueKey.Kind.Missing] && IsIn(body[elements[i]], path.InElement))
+            {
+                keys[i] = ValueKey.OfMember(ValueKey.InArray);
+            }
+        }
+    }
+
     private static bool IsInElements(ReadOnlySpan<byte> body, FieldPath path)
     {
-        foreach (var element in IsNested(path.InElement) ? ArrayElements.Of(body, path.Array) : [])
+        foreach (var element in IsPossible(path.InElement) ? ArrayElements.Of(body, path.Array) : [])
         {
             if (IsIn(body[element], path.InElement))
             {
@@ -60,6 +68,4 @@ internal static class ArrayCrossing
 
         return false;
     }
-
-    private static bool IsNested(FieldPath path) => path.IsEach ? IsNested(path.Array) || IsNested(path.InElement) : path.Names.Count > 1;
 }

@@ -1,7 +1,7 @@
 namespace RestReplicas.Model.Values;
 
 /// <summary>
-/// Compares times with <c>Z</c> or an offset as instants, as far as the cluster's level allows (<see cref="InstantForms"/>). The key
+/// Compares times with <c>Z</c> or an offset as instants, as far as the cluster's level allows (<see cref="Collation"/>). The key
 /// of an instant is its text in UTC without <c>Z</c> and trailing zeros, followed by a zero byte. So instants and all other texts have one
 /// common order: <c>2026-12-22</c>, <c>2026-12-22T00:00:00Z</c>, <c>2026-12-22T01:00:00.5+01:00</c>, <c>2026-12-23</c>.
 /// </summary>
@@ -10,17 +10,12 @@ internal static class InstantKey
     private const int MinuteLength = TimeText.MinuteLength;
 
     /// <summary>The maximum length of a text that can be an instant. An index stores such a text completely.</summary>
-    private const int MaxLength = 64;
+    private const int MaxLength = 192;
+
+    private const int MaxLengthWithoutZone = 64;
 
     /// <summary>The keys of texts that begin with a digit. Only these can be times.</summary>
     public static readonly KeyRange Candidates = new(ValueKey.OfString("0"u8), ValueKey.OfString(":"u8));
-
-    public static InstantForms FormsAt(int level) => level switch
-    {
-        >= ClusterLevel.ShortOffsets => InstantForms.ShortOffsets,
-        >= ClusterLevel.Instants => InstantForms.Rfc3339,
-        _ => InstantForms.None,
-    };
 
     /// <summary>Whether the key of a value, or of an array's member, may be that of an instant.</summary>
     public static bool MayBeInstant(ReadOnlySpan<byte> key) => ValueKey.TextOf(key) is [_, _, _, _, (byte)'-', .., 0];
@@ -33,17 +28,17 @@ internal static class InstantKey
     /// Converts the key of a value, or of an array's member, to the key of its instant. Returns the key unchanged if
     /// the value is not a time.
     /// </summary>
-    public static byte[] Of(byte[] key, InstantForms forms = InstantForms.ShortOffsets)
+    public static byte[] Of(byte[] key, Collation collation)
     {
         var start = key is [(byte)ValueKey.Kind.Array, ..] ? 2 : 1;
         var hasLengthOfTime = key.Length > start + MinuteLength && key.Length <= start + MaxLength;
-        if (forms == InstantForms.None || !hasLengthOfTime || key[start - 1] != (byte)ValueKey.Kind.String || key[start + 4] != '-')
+        if (collation == Collation.Plain || !hasLengthOfTime || key[start - 1] != (byte)ValueKey.Kind.String || key[start + 4] != '-')
         {
             return key;
         }
 
         var time = new TimeText(key.AsSpan(start));
-        if (!IsInstant(time, forms) || time.UtcMinute is not { } minute)
+        if (!IsInstant(time, collation) || time.UtcMinute is not { } minute)
         {
             return key;
         }
@@ -60,18 +55,23 @@ internal static class InstantKey
     /// Whether a time is compared as an instant. Without seconds, <c>2026-12-22 10:00-11:00</c> and <c>2026-12-22T10:00-11</c> are rather
     /// periods.
     /// </summary>
-    public static bool IsInstant(in TimeText time, InstantForms forms)
+    public static bool IsInstant(in TimeText time, Collation collation)
     {
-        var dialects = forms >= InstantForms.ShortOffsets ? TimeDialects.ShortOffset : TimeDialects.None;
+        var dialects = collation switch
+        {
+            >= Collation.Unicode => TimeDialects.ShortOffset | TimeDialects.Annotation,
+            Collation.ShortOffsets => TimeDialects.ShortOffset,
+            _ => TimeDialects.None,
+        };
         var needsSeconds = time.HasSpace || time.Dialects.HasFlag(TimeDialects.ShortOffset);
-        return time is { Offset: not null, IsValid: true, UnannotatedLength: <= MaxLength }
+        return time is { Offset: not null, IsValid: true, UnannotatedLength: <= MaxLengthWithoutZone }
             && (time.Dialects & ~dialects) == TimeDialects.None
             && (time.Precision >= TimePrecision.Second || !needsSeconds);
     }
 
     /// <summary>Like <see cref="Of"/>, for the bound of a range, which may be the key that follows a value's key.</summary>
     /// <param name="isFromUrl">Whether to read a space before an offset as a <c>+</c> that was not encoded.</param>
-    public static byte[] OfBound(byte[] key, InstantForms forms, bool isFromUrl)
+    public static byte[] OfBound(byte[] key, Collation collation, bool isFromUrl)
     {
         var isNext = key is [.., 0];
         if (!MayBeTime(key.AsSpan(..^(isNext ? 1 : 0))))
@@ -80,12 +80,12 @@ internal static class InstantKey
         }
 
         var text = key[..^(isNext ? 1 : 0)];
-        if (isFromUrl && text.AsSpan().LastIndexOf((byte)' ') is > MinuteLength and var space)
+        if (isFromUrl)
         {
-            text[space] = (byte)'+';
+            RestorePlus(text);
         }
 
-        var instant = Of(text, forms);
+        var instant = Of(text, collation);
         if (instant == text)
         {
             return key;
@@ -93,6 +93,9 @@ internal static class InstantKey
 
         return isNext ? ValueKey.Next(instant) : instant;
     }
+
+    /// <summary>Replaces the spaces after the minute, in the key of a time from a URL, by the <c>+</c> that was not encoded.</summary>
+    public static void RestorePlus(Span<byte> key) => key[Math.Min(key.Length, 1 + MinuteLength)..].Replace((byte)' ', (byte)'+');
 
     /// <summary>
     /// Returns the range extended by a day at each end, because the text of a time and its instant in UTC can sort up to a day apart.

@@ -50,8 +50,9 @@ public readonly record struct KeyRange(byte[] From, byte[] To)
     /// the greatest byte, is returned unchanged.
     /// </summary>
     /// <param name="isFromUrl">See <see cref="InstantKey.OfBound"/>.</param>
-    public KeyRange WithInstants(InstantForms forms, bool isFromUrl) =>
-        To is [.., byte.MaxValue] ? this : new(InstantKey.OfBound(From, forms, isFromUrl), InstantKey.OfBound(To, forms, isFromUrl));
+    public KeyRange WithCollation(Collation collation, bool isFromUrl) => To is [.., byte.MaxValue]
+        ? this
+        : new(InstantKey.OfBound(From, collation, isFromUrl), InstantKey.OfBound(To, collation, isFromUrl));
 
     /// <summary>Returns the part of the range that is left when a scan has reached a key. It includes that key, and may be empty.</summary>
     public KeyRange Remaining(byte[] key, bool isDescending) =>

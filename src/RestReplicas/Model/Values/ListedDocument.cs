@@ -44,26 +44,41 @@ public readonly ref struct ListedDocument(string id, Position version, long upda
     public List<byte[]> KeysAt(FieldPath path) => ValueKey.OfEach(_body, path);
 
     /// <summary>The key by which the document is sorted.</summary>
-    public byte[] SortKeyAt(FieldPath path, InstantForms instants)
+    public byte[] SortKeyAt(FieldPath path, Collation collation)
     {
         var key = KeyAt(path);
+        if (key is [(byte)ValueKey.Kind.Missing] && collation >= Collation.Unicode && ArrayCrossing.IsIn(_body, path))
+        {
+            return ValueKey.InArray;
+        }
+
         if (path.IsFolded && key is [(byte)ValueKey.Kind.String, ..])
         {
             return ValueKey.Cut(ValueKey.OfString(FoldedText.Of(key.AsSpan(1, Math.Min(key.Length - 1, MaxFoldedBytes)))));
         }
 
-        return ValueKey.Cut(path.Names.Count > 0 ? InstantKey.Of(key, instants) : key);
+        return ValueKey.Cut(path.Names.Count > 0 ? InstantKey.Of(key, collation) : key);
     }
 
     /// <summary>The keys that an index has for a path of the document: one, or one for each member of an array, in their order.</summary>
-    public IReadOnlyList<byte[]> IndexKeys(FieldPath path, InstantForms instants)
+    public IReadOnlyList<byte[]> IndexKeys(FieldPath path, Collation collation)
     {
         if (!path.IsEach)
         {
-            return [SortKeyAt(path, instants)];
+            return [SortKeyAt(path, collation)];
         }
 
         var keys = ValueKey.OfEach(_body, path, MaxMembers + 1);
-        return keys.Count > MaxMembers ? [ValueKey.ManyMembers] : keys.ConvertAll(key => ValueKey.Cut(InstantKey.Of(key, instants)));
+        if (keys.Count > MaxMembers)
+        {
+            return [ValueKey.ManyMembers];
+        }
+
+        if (collation >= Collation.Unicode)
+        {
+            ArrayCrossing.MarkIn(keys, _body, path);
+        }
+
+        return keys.ConvertAll(key => ValueKey.Cut(InstantKey.Of(key, collation)));
     }
 }

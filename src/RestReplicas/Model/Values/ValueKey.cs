@@ -16,6 +16,12 @@ public static class ValueKey
     /// <summary>The key that an index stores for a large array, instead of one key for each member.</summary>
     public static readonly byte[] ManyMembers = [(byte)Kind.Array, byte.MaxValue];
 
+    /// <summary>
+    /// The key in sorts and indexes of a path that has an array on its way (<see cref="ArrayCrossing"/>). It follows that of a missing
+    /// value, so that a look-up reads these documents without all those that lack the field.
+    /// </summary>
+    public static readonly byte[] InArray = [(byte)Kind.InArray];
+
     public static readonly EqualityComparer<byte[]> Comparer = EqualityComparer<byte[]>.Create(
         (a, b) => a.AsSpan().SequenceEqual(b),
         key =>
@@ -34,6 +40,7 @@ public static class ValueKey
     internal enum Kind : byte
     {
         Missing = 0x00,
+        InArray = 0x01,
         Null = 0x10,
         False = 0x20,
         True = 0x21,
@@ -97,13 +104,6 @@ public static class ValueKey
     };
 
     public static byte[] OfString(ReadOnlySpan<byte> utf8) => [(byte)Kind.String, .. utf8];
-
-    /// <summary>Returns the form in which texts are equal if an index that ignores case takes them for one value.</summary>
-    /// <param name="key">The key of a string.</param>
-    public static byte[] WithoutCase(byte[] key) =>
-        Array.ConvertAll(
-            InstantKey.Of(key, InstantForms.ShortOffsets),
-            letter => letter is >= (byte)'A' and <= (byte)'Z' ? (byte)(letter - 'A' + 'a') : letter);
 
     /// <summary>Versions sort by their log index, which is the order in which they were written.</summary>
     public static byte[] OfVersion(Position version)

@@ -52,7 +52,7 @@ internal static partial class ZonedTime
         var time = new TimeText(ValueKey.TextOf(key));
         var isInDialect = time is { IsValid: true, Offset: not null, Precision: >= TimePrecision.Second }
             && !time.Dialects.HasFlag(TimeDialects.LostPlus);
-        return isInDialect || InstantKey.IsInstant(time, InstantForms.ShortOffsets) ? time.UtcMinute : null;
+        return isInDialect || InstantKey.IsInstant(time, Collations.Newest) ? time.UtcMinute : null;
     }
 
     [GeneratedRegex(@"^[+-](0[0-9]|1[0-4]):[0-5][0-9]\z")]

@@ -17,12 +17,12 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
         "SELECT document FROM index_entries WHERE number = ?1 AND key = ?2 AND id = ?3");
     private readonly List<IndexDefinition> _inUse = [];
     private readonly HashSet<long> _flat = [];
-    private InstantForms _instants;
+    private Collation _collation;
 
     /// <summary>Reads which indexes are complete. Must be called in the transaction that then reads the documents.</summary>
     public void Begin()
     {
-        _instants = FileFormat.Of(connection).Instants;
+        _collation = FileFormat.Of(connection).Collation;
         _inUse.Clear();
         while (_complete.Step())
         {
@@ -50,11 +50,11 @@ internal sealed class IndexChecker(SqliteConnection connection, Action<long> dam
     }
 
     private bool BreaksShape(IndexDefinition index, in ListedDocument document) =>
-        _flat.Contains(index.Number) && ArrayCrossing.IsIn(document.Body, index.Paths);
+        _collation < Collation.Unicode && _flat.Contains(index.Number) && index.Paths.CrossArrayIn(document.Body);
 
     private bool Contains(IndexDefinition index, long number, in ListedDocument document)
     {
-        foreach (var key in index.Paths.KeysOf(document, _instants))
+        foreach (var key in index.Paths.KeysOf(document, _collation))
         {
             var isThere = _entry.Bind(1, index.Number).Bind(2, key).Bind(3, document.Id).Step() && _entry.Long(0) == number;
             _entry.Reset();

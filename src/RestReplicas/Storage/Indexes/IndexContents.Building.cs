@@ -2,7 +2,7 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Indexes;
 
-// Builds, converts and clears indexes in small steps.
+// Builds and clears indexes in small steps.
 internal sealed partial class IndexContents
 {
     /// <summary>The size of a sorted run. Sorting the default takes about 10 ms.</summary>
@@ -32,35 +32,6 @@ internal sealed partial class IndexContents
             default:
                 Clear(content, isOver);
                 break;
-        }
-    }
-
-    /// <summary>Replaces the keys of times by those of their instants.</summary>
-    private void Convert(Content content, Func<bool> isOver)
-    {
-        List<IndexEntry> entries;
-        do
-        {
-            // The server's own members, such as the id, are never compared as instants.
-            entries = content.Paths!.Paths is [{ Names.Count: > 0 }] ? _entries.ReadAfter(content.Number, content.Converted) : [];
-            foreach (var entry in entries)
-            {
-                var instant = InstantKey.Of(entry.Key, _instants);
-                if (instant != entry.Key)
-                {
-                    Remove(content, [entry.Key], entry.Id);
-                    _entries.Add(content.Number, entry with { Key = instant });
-                }
-
-                content.Converted = entry;
-            }
-        }
-        while (entries.Count == IndexEntryTable.BatchSize && !isOver());
-
-        if (entries.Count < IndexEntryTable.BatchSize)
-        {
-            Complete(content);
-            Save(content);
         }
     }
 
@@ -112,7 +83,7 @@ internal sealed partial class IndexContents
     {
         var document = row.ToListed();
         row.Verify(content.Collection!, document);
-        var keys = content.Paths!.KeysOf(document, _instants);
+        var keys = content.Paths!.KeysOf(document, _collation);
         if (!build.TryAdd(document.Id, row.Number, keys))
         {
             Add(content, keys, document.Id, row.Number);

@@ -2,7 +2,7 @@ using RestReplicas.Storage.Rows;
 
 namespace RestReplicas.Storage.Indexes;
 
-// Records which indexes are flat. An empty index is, and stays so until it gets a document with an array on the way of a path.
+// Records which indexes are flat. An empty index is. Below Collation.Unicode, a document with an array on the way of a path ends that.
 internal sealed partial class IndexContents
 {
     /// <summary>The indexes of unknown shape. It is empty while the file cannot record shapes.</summary>
@@ -31,7 +31,8 @@ internal sealed partial class IndexContents
     /// <summary>Called for each version of a document that enters the index, also if its keys stay the same.</summary>
     private void NoteShape(Content content, in ListedDocument document)
     {
-        if (_hasShapes && content.Shape != IndexShape.CrossesArrays && ArrayCrossing.IsIn(document.Body, content.Paths!))
+        var hidesArrays = _hasShapes && _collation < Collation.Unicode;
+        if (hidesArrays && content.Shape != IndexShape.CrossesArrays && content.Paths!.CrossArrayIn(document.Body))
         {
             SaveShape(content, IndexShape.CrossesArrays);
         }
@@ -40,7 +41,7 @@ internal sealed partial class IndexContents
     /// <summary>Reads the documents of an index that is older than the table of shapes. Writes meanwhile note their own arrays.</summary>
     private void FindShape(Content content, Func<bool> isOver)
     {
-        var needsDocuments = ArrayCrossing.IsPossible(content.Paths!);
+        var needsDocuments = content.Paths!.IsNested;
         _documentsAfter.Bind(1, content.Collection!).Bind(2, content.Checked);
         try
         {

@@ -25,7 +25,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     private readonly Dictionary<string, List<Content>> _contents = [];
     private readonly SortedSet<Content> _unfinished = new(OldestFirst);
     private bool _isLoaded;
-    private InstantForms _instants;
+    private Collation _collation;
 
     /// <summary>False if no index must be built or cleared, and no shape must be found. It does not read the file.</summary>
     public bool MayHaveWork => !_isLoaded || _unfinished.Count > 0 || _unchecked.Count > 0;
@@ -84,7 +84,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
     {
         foreach (var content in Covering(collection, document.Id))
         {
-            Add(content, content.Paths!.KeysOf(document, _instants), document.Id, number);
+            Add(content, content.Paths!.KeysOf(document, _collation), document.Id, number);
             NoteShape(content, document);
         }
     }
@@ -156,7 +156,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
 
     private void ReplaceKeys(Content content, IReadOnlyList<byte[]> oldKeys, long number, in ListedDocument document)
     {
-        var keys = content.Paths!.KeysOf(document, _instants);
+        var keys = content.Paths!.KeysOf(document, _collation);
         if (content.State == IndexState.Converting || !keys.SequenceEqual(oldKeys, ValueKey.Comparer))
         {
             // Keep unchanged keys only in a complete index. An incomplete index may lack some of the old keys.
@@ -174,7 +174,7 @@ internal sealed partial class IndexContents(SqliteConnection connection)
             return;
         }
 
-        _instants = FileFormat.Of(connection).Instants;
+        _collation = FileFormat.Of(connection).Collation;
         _contents.Clear();
         _unfinished.Clear();
         var rows = connection.Query<(long Number, long State, long Documents, string? Collection, string? Path)>(
@@ -250,12 +250,9 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         _unfinished.Add(content);
     }
 
-    /// <summary>Returns the keys of the stored document. While the index is converted, a time has two: its instant and its text.</summary>
-    private IReadOnlyList<byte[]> OldKeys(in ListedDocument document, Content content)
-    {
-        var keys = content.Paths!.KeysOf(document, _instants);
-        return content.State == IndexState.Converting ? [.. keys, .. content.Paths.KeysOf(document, InstantForms.None)] : keys;
-    }
+    /// <summary>Returns the keys under which the index may have the stored document.</summary>
+    private IReadOnlyList<byte[]> OldKeys(in ListedDocument document, Content content) =>
+        content.State == IndexState.Converting ? content.Paths!.KeysInAnyCollation(document) : content.Paths!.KeysOf(document, _collation);
 
     private sealed class Content(long number)
     {
@@ -277,10 +274,10 @@ internal sealed partial class IndexContents(SqliteConnection connection)
         public IndexPaths? Paths { get; set; }
 
         /// <summary>
-        /// The last entry that the conversion has checked. It begins at the texts that begin with a digit. It is not stored: after a start,
-        /// the conversion begins again, and skips converted entries.
+        /// The last entry that the conversion has checked. It is not stored: after a start, the conversion begins again, and skips
+        /// converted entries.
         /// </summary>
-        public IndexEntry Converted { get; set; } = new([(byte)ValueKey.Kind.String, (byte)'0'], Id: "", Document: 0);
+        public IndexEntry Converted { get; set; } = new([(byte)ValueKey.Kind.Missing], Id: "", Document: 0);
 
         public IndexShape Shape { get; set; }
 

@@ -1,3 +1,4 @@
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Indexes;
@@ -8,10 +9,10 @@ internal enum IndexShape
     /// <summary>The index was filled below <see cref="ClusterLevel.FlatIndexes"/>, and its documents have not been checked since.</summary>
     Unknown = 0,
 
-    /// <summary>No document in the index has an array in the middle of an indexed path.</summary>
+    /// <summary>No document under the key "missing" has an array in the middle of an indexed path.</summary>
     Flat = 1,
 
-    /// <summary>A document has or had an array in the middle of an indexed path. This shape stays until the index is rebuilt.</summary>
+    /// <summary>A document under "missing" has or had such an array. This shape stays until the index is converted or rebuilt.</summary>
     CrossesArrays = 2,
 }
 

@@ -1,3 +1,4 @@
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Sqlite;
 
 namespace RestReplicas.Storage.Indexes;
@@ -17,8 +18,8 @@ internal enum IndexState
     Complete = 2,
 
     /// <summary>
-    /// The index has an entry for every value, but was filled at a level with fewer <see cref="InstantForms"/>. Some times still have the
-    /// keys of their texts, and get the keys of their instants one by one. Meanwhile, lists look for both kinds of keys.
+    /// The index has an entry for every value, but was filled at a level with another <see cref="Collation"/>. Its entries get their new
+    /// keys one by one. Meanwhile, lists look for both kinds of keys.
     /// </summary>
     Converting = 3,
 }
@@ -41,8 +42,8 @@ internal sealed record LocalIndex(IndexDefinition Definition, IndexState State, 
     public bool IsUsable => State is IndexState.Complete or IndexState.Converting;
 
     /// <summary>
-    /// Whether it is certain that no document has an array on the way of one of the paths (<see cref="ArrayCrossing"/>), in the state that
-    /// this was read from. Never below <see cref="ClusterLevel.FlatIndexes"/>.
+    /// Whether it is certain that no document under the key "missing" has an array on the way of a path (<see cref="ArrayCrossing"/>), in
+    /// the state that this was read from. From <see cref="Collation.Unicode"/> on, such documents have a key of their own.
     /// </summary>
     public bool IsFlat { get; init; }
 

@@ -52,4 +52,4 @@ internal sealed record KeptSort(ListName List, PackedOrder Order, QueryPosition 
 /// <summary>Everything that decides which documents a list has, and their order.</summary>
 /// <param name="QueryHash">The hash of the parts of the request that all pages share.</param>
 /// <param name="State">The name of the earlier state that is read; null for the present.</param>
-internal sealed record ListName(string QueryHash, InstantForms Instants, string? State);
+internal sealed record ListName(string QueryHash, Collation Collation, string? State);

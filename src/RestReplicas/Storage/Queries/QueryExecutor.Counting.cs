@@ -65,7 +65,7 @@ internal sealed partial class QueryExecutor
         bool IsExpiredEntry(DocumentRow row) => _budget.TryCountKey(bytes: 0) && row.Exists && IsCertain(_examiner.Read(row));
 
         bool IsCertain(ListedDocument document) =>
-            slice.Paths.KeysOf(document, _query.Order.Instants).Any(key => KeyRange.AnyContains(certain, key));
+            slice.Paths.KeysOf(document, _query.Order.Collation).Any(key => KeyRange.AnyContains(certain, key));
     }
 
     private MatchCount CountDocuments()

@@ -63,13 +63,22 @@ internal sealed partial class QueryExecutor
     {
         var isDescending = _query.Order.Paths[0].Descending;
         var start = _after is { Keys: [var first, ..] }
-            ? new IndexStart([isDescending ? InstantKey.DayAfter(first) : InstantKey.DayBefore(first)], Id: null)
+            ? new IndexStart([isDescending ? InstantKey.DayAfter(first) : LowestFormOf(first)], Id: null)
             : null;
-        return Sort(new IndexRows(_connection, slice, [isDescending, isDescending]).From(start), IsADayAfter);
+        var rows = new IndexRows(_connection, slice, [.. Enumerable.Repeat(isDescending, slice.FreePaths.Count() + 1)]).From(start);
+        return Sort(slice.Paths.HasEach ? RowSet.Distinct(rows) : rows, IsADayAfter);
 
-        bool IsADayAfter(DocumentRow row, QueryPosition last) => isDescending
-            ? IndexRows.KeyOf(row).SequenceCompareTo(InstantKey.DayBefore(last.Keys[0])) < 0
-            : IndexRows.KeyOf(row).SequenceCompareTo(InstantKey.DayAfter(last.Keys[0])) > 0;
+        bool IsADayAfter(DocumentRow row, QueryPosition last)
+        {
+            var key = slice.Paths.ValueIn(IndexRows.KeyOf(row), slice.Fixed);
+            return isDescending
+                ? key.SequenceCompareTo(LowestFormOf(last.Keys[0])) < 0
+                : key.SequenceCompareTo(InstantKey.DayAfter(last.Keys[0])) > 0;
+        }
+
+        // A document with an array on the way of the path may still be under "missing".
+        static byte[] LowestFormOf(byte[] key) =>
+            key is [(byte)ValueKey.Kind.InArray] ? [(byte)ValueKey.Kind.Missing] : InstantKey.DayBefore(key);
     }
 
     private bool Sort(IEnumerable<DocumentRow> rows, Func<DocumentRow, QueryPosition, bool> isBeyond)

@@ -23,10 +23,7 @@ public abstract record QueryResult(QueryCost Cost)
         public IReadOnlyList<byte[]> CandidateIds { get; init; } = [];
     }
 
-    /// <summary>
-    /// The previous page had another order: since then, the cluster's level changed the comparison of times
-    /// (<see cref="InstantKey"/>).
-    /// </summary>
+    /// <summary>The previous page had another order: since then, the cluster's level has changed the <see cref="Collation"/>.</summary>
     public sealed record OtherOrder() : QueryResult(new QueryCost(0, Index: null));
 
     /// <summary>The query had to stop while it sorted, or while it skipped its offset.</summary>

@@ -104,10 +104,10 @@ internal sealed class RowExaminer(DocumentQuery query, HistoryView? view, Hidden
     }
 
     /// <summary>
-    /// Whether a key is one of the document's index keys. An index that is being converted can still have a time under the key of its text.
+    /// Whether a key is one of the document's index keys. An index that is being converted can still have a key of another collation.
     /// </summary>
     private bool HasKey(in ListedDocument document, IndexPaths paths, ReadOnlySpan<byte> key) =>
-        IsAmong(key, paths.KeysOf(document, query.Order.Instants)) || IsAmong(key, paths.KeysOf(document, InstantForms.None));
+        IsAmong(key, paths.KeysOf(document, query.Order.Collation)) || IsAmong(key, paths.KeysInAnyCollation(document));
 
     private bool IsVisible(DocumentRow row) =>
         view?.Shows(row) ?? !(row.Meta.ExpiresAt <= hidden.Now || (_mayBeEmptied && hidden.WasEmptied(query.Collection, row.Version)));

@@ -6,7 +6,7 @@ namespace RestReplicas.Storage.Queries;
 /// Refuses a page whose order is wrong, because a sort compares only the beginning of a long string. Strings with the same beginning are
 /// neighbours in the list, so the first page that has one of them finds the others.
 /// </summary>
-/// <param name="query">The query of the page, with the instants of its order.</param>
+/// <param name="query">The query of the page, with the collation of its order.</param>
 /// <param name="read">Executes another query.</param>
 internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryResult> read)
 {
@@ -51,7 +51,7 @@ internal sealed class SortTies(DocumentQuery query, Func<DocumentQuery, QueryRes
     private static byte[] WholeKey(StoredDocument document, FieldPath path) => WholeKey(document.ToListed().KeyAt(path), path);
 
     private static bool IsCut(StoredDocument document, FieldPath path) =>
-        document.ToListed().SortKeyAt(path, InstantForms.None) is { Length: ValueKey.MaxLength } and [(byte)ValueKey.Kind.String, ..];
+        document.ToListed().SortKeyAt(path, Collation.Plain) is { Length: ValueKey.MaxLength } and [(byte)ValueKey.Kind.String, ..];
 
     /// <summary>Returns a filter for at least the documents with a sort key; null if the key is not the stored value.</summary>
     private static Filter.Field? Tying(StoredDocument document, FieldPath path, byte[] key)

@@ -57,7 +57,7 @@ public sealed partial class DocumentReader
     public (VersionPage Page, IReadOnlyList<StoredDocument> Versions) SearchVersions(DocumentQuery query, VersionPosition after) =>
         Read((reader, state) =>
         {
-            var prepared = WithSchema(reader.Connection, query.WithInstants(state.Format.Instants));
+            var prepared = WithSchema(reader.Connection, query.WithCollation(state.Format.Collation));
             using var search = new VersionSearch(reader.Connection, reader.Changes, state.Hidden, prepared);
             return search.Read(after);
         });

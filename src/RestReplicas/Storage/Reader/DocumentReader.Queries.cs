@@ -44,8 +44,8 @@ public sealed partial class DocumentReader
 
         if (!query.Order.IsById && result is QueryResult.Page sorted)
         {
-            var withInstants = query with { Order = query.Order with { Instants = InstantForms.ShortOffsets } };
-            var ties = new SortTies(withInstants, other => ReadMore(other, key: default))
+            var collated = query with { Order = query.Order with { Collation = Collation } };
+            var ties = new SortTies(collated, other => ReadMore(other, key: default))
             {
                 ReadList = queryKey.IsEmpty || query.After is null ? null : next => ReadMore(next, queryKey),
             };
@@ -93,7 +93,7 @@ public sealed partial class DocumentReader
         Read((reader, state) =>
         {
             var comparesValues = query is not { Filters: [], Order.Paths: [] };
-            var atLevel = comparesValues ? query.WithInstants(state.Format.Instants) : query;
+            var atLevel = comparesValues ? query.WithCollation(state.Format.Collation) : query;
             var hidden = HiddenIn(state);
             var view = HistoryView.Of(reader.Connection, query, LastEntryOf(state), hidden.Now);
             var withSchema = WithSchema(reader.Connection, atLevel);
@@ -119,7 +119,7 @@ public sealed partial class DocumentReader
             return null;
         }
 
-        return new(Convert.ToHexString(SHA256.HashData(queryKey)), query.Order.Instants, view?.State?.Name);
+        return new(Convert.ToHexString(SHA256.HashData(queryKey)), query.Order.Collation, view?.State?.Name);
     }
 
     /// <summary>Executes a query, and again without each index that proves to be damaged.</summary>

@@ -1,4 +1,5 @@
 using Dapper;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.DataDirectories;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Log;
@@ -27,6 +28,9 @@ public sealed partial class DocumentReader(DataDirectory directory, StorageOptio
 
     /// <summary>The index of the last entry that forgot versions; 0 if there is none. It rises before readers see that entry.</summary>
     public long LastErasure => directory.States.Newest.LastErasure;
+
+    /// <summary>The collation of the newest state.</summary>
+    public Collation Collation => directory.States.Newest.Format.Collation;
 
     public (Position Applied, StoredDocument? Document) Get(string collection, string id)
     {

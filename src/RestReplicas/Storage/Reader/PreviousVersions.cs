@@ -17,7 +17,7 @@ internal sealed class PreviousVersions(SqliteConnection connection, FileFormat f
     public Action<string, long>? Damaged { get; init; }
 
     /// <summary>The times that filters compare as instants in this state.</summary>
-    public InstantForms Instants => format.Instants;
+    public Collation Collation => format.Collation;
 
     /// <summary>Whether the entry at an index has stored a version of a document. This is much quicker than <see cref="Find"/>.</summary>
     public bool IsStored(string collection, string id, long index)

@@ -1,3 +1,5 @@
+using RestReplicas.Model.Indexes;
+using RestReplicas.Model.Values;
 using RestReplicas.Storage.Constraints;
 using RestReplicas.Storage.Indexes;
 using RestReplicas.Storage.Rows;
@@ -18,7 +20,7 @@ internal sealed class UniqueIndexBuilder(
     /// <summary>The result is <see cref="ChangeResult.Created"/> unless the index was ready before. A failed one is replaced.</summary>
     public Outcome Apply(ConstraintChange.PutUniqueIndex put, Entry entry)
     {
-        var definition = Encoding.UTF8.GetBytes(put.Definition);
+        var definition = Encoding.UTF8.GetBytes(WithCollationOfFile(put.Definition));
         var index = UniqueIndex.Of(new(put.Collection, put.Name, entry.Position, entry.Timestamp, definition, ConstraintState.Checking));
         var found = constraints.Constraints[put.Collection].Find(put.Name);
         if (found?.Row.State is ConstraintState.Ready or ConstraintState.Checking)
@@ -58,6 +60,11 @@ internal sealed class UniqueIndexBuilder(
             : indexes.Apply(plain, entry);
 
     private static Outcome.Done Done(ChangeResult result, Change change) => new([result], [change.Id]);
+
+    private string WithCollationOfFile(string logged) =>
+        FileFormat.Of(connection).Collation is >= Collation.Unicode and var collation
+            ? UniqueDefinition.Parse(logged)?.WithCollation(collation).Text ?? logged
+            : logged;
 
     /// <summary>Adds unique entries for the values of the next documents, and returns the constraint with its progress.</summary>
     private ConstraintRow CheckNext(UniqueIndex index)

@@ -4,6 +4,7 @@ using RestReplicas.Common;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Tests.Api.Consistency;
 using RestReplicas.Tests.Api.Queries;
@@ -134,7 +135,7 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
         var list = QueryRequest.Read(new(new DefaultHttpContext { Request = { QueryString = new("?even=true") } }.Request), "books", new())!;
         var limits = new DocumentOptions();
         var reader = _node.Services.GetRequiredService<BulkChangeReader>();
-        foreach (var operation in (BulkOperation[])[new BulkDelete(), new BulkPatch(Patched.Read("""{"x":1}"""), limits)])
+        foreach (var operation in (BulkOperation[])[new BulkDelete(), new BulkPatch(Patched.Read("""{"x":1}"""), limits, Collations.Newest)])
         {
             var bulkChange = new BulkChange(list.Query, operation, MaxDocuments: 2);
             var bounds = new StepBounds(bulkChange.Start, bulkChange.MaxDocuments, WorkBudget.OfBytes(limits.MaxPatchWork),

@@ -101,12 +101,12 @@ public sealed class UniqueWriteTests(ConstraintNode fixture) : IClassFixture<Con
     }
 
     [Fact]
-    public async Task A_case_insensitive_unique_index_ignores_only_ASCII_case_and_leaves_filters_case_sensitive()
+    public async Task A_case_insensitive_unique_index_ignores_the_case_of_all_letters_and_leaves_filters_case_sensitive()
     {
         (await Node.DefineIndex(_c, """{"path":"n","unique":true,"ignoreCase":true}""")).Is(201);
         (await Node.PutN(_c, "a", "\"Ärz@example.com\"")).Is(201);
         (await Node.PutN(_c, "b", "\"ÄRZ@EXAMPLE.COM\"")).IsUniqueConflictWith("a");
-        (await Node.PutN(_c, "c", "\"ärz@example.com\"")).Is(201);
+        (await Node.PutN(_c, "c", "\"ärz@example.com\"")).IsUniqueConflictWith("a");
 
         Assert.Equal("[]", (await Node.Get($"/v1/{_c}?n=ÄRZ@EXAMPLE.COM")).Is(200).Field("items"));
     }

@@ -5,13 +5,13 @@ namespace RestReplicas.Tests.Api.Queries;
 /// <summary>A range whose time would be compared as text with stored RFC 3339 times is refused.</summary>
 public sealed class ForeignTimeTests(WebNodeFixture fixture) : IClassFixture<WebNodeFixture>
 {
-    private const string InJava = "2026-12-22T07:00-05:00[America/New_York]";
+    private const string InGo = "2026-12-22 07:00:00 -0500 EST";
 
     private readonly string _c = $"events{Guid.NewGuid():N}";
 
     public static MatrixTheoryData<string, bool> Bounds => new(
         [
-            InJava, "2026-12-22 07:00:00 -0500 EST", "2026-12-22 07:00:00 -0500", "2026-12-22 07:00:00 UTC-5", "2026-12-22 07:00:00 EST",
+            InGo, "2026-12-22[America/New_York]", "2026-12-22 07:00:00 -0500", "2026-12-22 07:00:00 UTC-5", "2026-12-22 07:00:00 EST",
             "2026-3-1", "2026-3", "2026-12-22 7:00", "6/1/2026", "22.12.2026", "Tue Dec 22 2026 07:00:00 GMT-0500", "2026-02-30T00:00:00Z",
             "March 10, 2026", "2026-W11",
         ],
@@ -48,7 +48,7 @@ public sealed class ForeignTimeTests(WebNodeFixture fixture) : IClassFixture<Web
         const string Advised = "2026-12-22T12:00:00.000Z";
         await Store(isIndexed: false, "2026-12-22T09:00:00Z", "2026-12-22T13:00:00Z");
 
-        (await After(InJava)).IsProblem(400, "invalid-request").AssertDetailContains(Advised);
+        (await After(InGo)).IsProblem(400, "invalid-request").AssertDetailContains(Advised);
 
         Assert.Equal("1", (await After(Advised)).IdNumbers());
     }

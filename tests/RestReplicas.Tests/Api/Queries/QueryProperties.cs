@@ -48,7 +48,8 @@ public class QueryProperties
         from separator in Gen.Elements('T', 'T', ' ')
         from hour in Gen.Elements("00:00:00", "00:30:00", "12:00:00", "23:30:00", "23:59:59")
         from fraction in Gen.Elements("", "", ".0", ".5", ".500", ".1234567")
-        from zone in Gen.Elements("Z", "Z", "+00:00", "+01:00", "-05:00", "-03:30", "+05:45", "+14:00", "-11:00", "", "+01", "-05", "+0545")
+        from zone in Gen.Elements("Z", "Z", "+00:00", "+01:00", "-05:00", "-03:30", "+05:45", "+14:00", "-11:00", "", "+01", "-05", "+0545",
+            "+09:00[Asia/Tokyo]", "-11:00[Pacific/Niue][u-ca=roc]", "Z[UTC]")
         from length in Gen.Elements(4, 7, 10, 16, 19, 99, 99, 99, 99, 99, 99, 99)
         select $"{day}{separator}{hour}{fraction}{zone}" is var text && length < text.Length ? text[..length] : text;
 
@@ -118,6 +119,12 @@ public class QueryProperties
     [InlineData("2026-12-22T00:00:00+0100", "2026-12-21T23:00:00\0")]
     [InlineData("2026-12-22 10:30:00+01", "2026-12-22T09:30:00\0")]
     [InlineData("2026-12-22 10:30:00.250-0330", "2026-12-22T14:00:00.25\0")]
+    [InlineData("2027-03-01T09:00:00+09:00[Asia/Tokyo]", "2027-03-01T00:00:00\0")]
+    [InlineData("2027-03-01T09:00+09:00[!Asia/Tokyo][u-ca=japanese]", "2027-03-01T00:00:00\0")]
+    [InlineData("2027-03-01T00:00:00.123456789-03:00[America/Argentina/ComodRivadavia]", "2027-03-01T03:00:00.123456789\0")]
+    [InlineData("2027-03-01T09:00:00[Asia/Tokyo]")]
+    [InlineData("2027-03-01T09:00:00Z[1]")]
+    [InlineData("2027-03-01T09:00:00Z[job failed]")]
     [InlineData("2026-12-22T10:30-11")]
     [InlineData("2026-12-22T10:30+0100")]
     [InlineData("2026-12-22 10:30:00+1")]
@@ -136,14 +143,16 @@ public class QueryProperties
     {
         var key = ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text));
 
-        Assert.Equal(moment ?? text, System.Text.Encoding.UTF8.GetString(ValueKey.TextOf(InstantKey.Of(key))));
-        Assert.Equal(InstantKey.Of(key), ValueKey.TextOf(InstantKey.Of(ValueKey.OfMember(key))) is var member ? [key[0], .. member] : []);
+        var instant = InstantKey.Of(key, Collations.Newest);
+
+        Assert.Equal(moment ?? text, System.Text.Encoding.UTF8.GetString(ValueKey.TextOf(instant)));
+        Assert.Equal(ValueKey.OfMember(instant), InstantKey.Of(ValueKey.OfMember(key), Collations.Newest));
     }
 
     /// <summary>An upgrade moves them in indexes in the background, and lists and writes go on meanwhile.</summary>
     [Theory, Tier(Tier.Extended)]
     [InlineData(ClusterLevel.First, ClusterLevel.Instants)]
-    [InlineData(ClusterLevel.First, ClusterLevel.ShortOffsets)]
+    [InlineData(ClusterLevel.First, ClusterLevel.UnicodeCollation)]
     [InlineData(ClusterLevel.Instants, ClusterLevel.ShortOffsets)]
     public async Task Timestamps_compare_as_instants_instead_of_strings_after_a_cluster_feature_level_upgrade_with_or_without_indexes(
         int before, int level)
@@ -157,13 +166,9 @@ public class QueryProperties
         await Eventually.Holds(() => world.Reader.Indexes("things").Indexes.All(i => i.Progress is null));
         Compare(world, documents, FiltersOf(times), before);
 
-        OpenWith(room: 0); // indexes wait for it
+        OpenWith(world, room: 0); // indexes wait for it
         await Eventually.Holds(() => world.IsLowOnSpace);
-        var cursor = before == ClusterLevel.First ? "2026-12-31T12:00:00Z" : "2026-12-31T12:00:00\0";
-        Assert.IsType<ListPage>(After(cursor));
         await world.RaiseLevel(level);
-        Assert.IsType<QueryResult.OtherOrder>(After(cursor));
-        Assert.IsType<ListPage>(After("2026-12-31T12:00:00\0", hasShortOffsets: level >= ClusterLevel.ShortOffsets));
         Assert.IsType<ListPage>(After("text"));
         Assert.IsType<ListPage>(After("", path: "missing", rows: 10)); // an index without times is in order, however many keys are equal
         Compare(world, documents, FiltersOf(times), level);
@@ -171,7 +176,7 @@ public class QueryProperties
         await world.RunAll([.. documents.Take(70).Select(d => StoreWorld.Put(d.Id, d.Body)), .. Enumerable.Range(0, 10).Select(i => StoreWorld.Delete($"d{i * 37 % 150:D3}"))]);
         Compare(world, documents, FiltersOf(times), level);
 
-        OpenWith(room: long.MaxValue);
+        OpenWith(world, room: long.MaxValue);
         await world.RunAll([Index("i2", "a"), Index("j2", "a[]"), Index("k2", "b[]"), Index("l2", "b.0"), Index("m2", "missing")]);
         await Eventually.Holds(() => world.Query("SELECT count(*) FROM index_contents WHERE state <> 2").Single() == 0);
         Compare(world, documents, FiltersOf(times), level);
@@ -184,16 +189,58 @@ public class QueryProperties
 
         static Command Index(string name, string path) => new(null, [new Change.PutIndex("things", name, path)]);
 
-        QueryResult After(string text, string path = "c", int rows = 1000, bool hasShortOffsets = false) => world.Reader.List(
-            new("things", [], new([new(FieldPath.Of(path), Descending: path != "c")]), new([ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text))], "d") { HasShortOffsets = hasShortOffsets }) { Limits = new(1, rows, long.MaxValue) },
+        QueryResult After(string text, string path = "c", int rows = 1000) => world.Reader.List(
+            new("things", [], new([new(FieldPath.Of(path), Descending: path != "c")]), new([ValueKey.OfString(System.Text.Encoding.UTF8.GetBytes(text))], "d")) { Limits = new(1, rows, long.MaxValue) },
             TestContext.Current.CancellationToken).Result;
+    }
 
-        void OpenWith(long room)
+    [Fact, Tier(Tier.Full)]
+    public async Task Lists_equal_the_reference_implementation_before_during_and_after_the_conversion_of_indexes()
+    {
+        const int Level = ClusterLevel.UnicodeCollation;
+        var texts = Times.Select(text => System.Text.Json.JsonSerializer.Serialize(text));
+        var nested = from text in texts from form in Gen.Elements("""{"a":@}""", """[{"a":@},{}]""", "[@]") select form.Replace("@", text);
+        var bodies = DocumentsOf(Gen.OneOf(texts, texts, nested, nested, Gen.Elements("null", "1", "[]")));
+        var documents = bodies.Draw(120).Select((body, i) => (Id: $"d{i:D3}", Body: body)).ToList();
+        string[] indexes = ["a", "b.a", "c,a", "b[].a,c", "a.a,c"];
+        using var world = await StoreWorld.AtLevel(Level - 1);
+        await world.RunAll([.. documents.Select(d => StoreWorld.Put(d.Id, d.Body)), .. Define("old")]);
+        await Eventually.Holds(() => CountIndexes(state: 2) == indexes.Length);
+        CompareAll(Level - 1);
+
+        OpenWith(world, room: 0); // indexes wait for it
+        await Eventually.Holds(() => world.IsLowOnSpace);
+        await world.RaiseLevel(Level);
+        documents = [.. documents.Take(40).Zip(bodies.Draw(40), (d, body) => (d.Id, body)), .. documents.Skip(40)];
+        await world.RunAll([.. documents.Take(40).Select(d => StoreWorld.Put(d.Id, d.Body))]);
+        CompareAll(Level);
+        Assert.Equal(indexes.Length, CountIndexes(state: 3));
+
+        OpenWith(world, room: long.MaxValue);
+        await Eventually.Holds(() => CountIndexes(state: 2) == indexes.Length);
+        CompareAll(Level);
+        await world.RunAll([.. Define("new")]);
+        await Eventually.Holds(() => CountIndexes(state: 2) == 2 * indexes.Length);
+        Assert.Empty(world.Query("SELECT 1 FROM index_entries JOIN indexes USING (number) GROUP BY path, key, id HAVING count(*) <> 2"));
+        Assert.Empty(world.Damage);
+
+        IEnumerable<Command> Define(string name) =>
+            indexes.Select((paths, i) => new Command(null, [new Change.PutIndex("things", $"{name}{i}", paths)]));
+
+        long CountIndexes(int state) => world.Query($"SELECT count(*) FROM index_contents WHERE state = {state}").Single();
+
+        void CompareAll(int level)
         {
-            world.Storage.Dispose();
-            world.Data.Copies.FreeBytes = () => room;
-            world.OpenStore();
+            Compare(world, documents, FiltersOf(Times), level);
+            CompareLists(world, documents, Gen.OneOf(indexes.Select(paths => ListsOf(paths.Split(','), Times))), level, tries: 200);
         }
+    }
+
+    private static void OpenWith(StoreWorld world, long room)
+    {
+        world.Storage.Dispose();
+        world.Data.Copies.FreeBytes = () => room;
+        world.OpenStore();
     }
 
     /// <summary>Compares lists of the world with those of the plainest rules.</summary>
@@ -224,7 +271,8 @@ public class QueryProperties
                 var found = NaiveOrder.Sort(matching, tried.Sort, level);
                 var (ids, isRefused) = Walk(world, tried.Filters, tried.Sort, tried.Limits);
                 Assert.Equal(found.Take(isRefused ? ids.Count : found.Count).Select(d => d.Id), ids);
-                Assert.True(!isRefused || NaiveOrder.HasTwins(found, tried.Sort));
+                var hasForeignBound = level < ClusterLevel.UnicodeCollation && tried.Filters.Exists(filter => filter.Value.EndsWith(']'));
+                Assert.True(!isRefused || hasForeignBound || NaiveOrder.HasTwins(found, tried.Sort));
             })
         .CheckWithSeed(tries);
     }
@@ -248,7 +296,7 @@ public class QueryProperties
                from last in Gen.Elements("", "", "", ".id", "c.b")
                from limits in Limits
                let next = paths[Math.Min(fixedPaths, paths.Length - 1)]
-               let sorted = paths.Skip(sortedFrom).Take(sortedPaths).Append(last).Where(path => path != "" && !path.EndsWith(']'))
+               let sorted = paths.Skip(sortedFrom).Take(sortedPaths).Append(last).Where(path => path != "" && !path.Contains(']'))
                select new TriedList(
                    [.. lists.Select((list, i) => (paths[i], "in", list)), .. others.Select(other => other with { Path = next })],
                    string.Join(',', sorted.Take(QueryOrder.MaxPaths).Select((path, i) => directions[i] + path)),

@@ -3,6 +3,7 @@ using FsCheck.Fluent;
 using RestReplicas.Documents.Json;
 using RestReplicas.Documents.Patches;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Tests.Documents.Patches;
 
@@ -53,7 +54,8 @@ public class PatchProperties
         }
 
         var bytes = Encoding.UTF8.GetBytes(document);
-        var (first, second) = (read.Apply(bytes, Small, Patched.Limitless), read.Apply(bytes, Small, Patched.Limitless));
+        var first = read.Apply(bytes, Small, Collations.Newest, Patched.Limitless);
+        var second = read.Apply(bytes, Small, Collations.Newest, Patched.Limitless);
         return first.Body is null
             ? first.Fault is not null && first.Fault == second.Fault
             : first.Body.AsSpan().SequenceEqual(second.Body) && DocumentValidator.FindFault(first.Body, Small.MaxDepth) is null && first.Body.Length <= Small.MaxBytes;

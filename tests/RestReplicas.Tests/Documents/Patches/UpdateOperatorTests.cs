@@ -1,5 +1,6 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Tests.Documents.Patches;
 
@@ -77,7 +78,7 @@ public sealed class UpdateOperatorTests
         var document = Patched.Bytes($$"""{"a":[{{string.Join(',', Enumerable.Repeat("[1]", 1000))}}]}""");
         var many = string.Join(',', Enumerable.Repeat(1, 900));
         var costly = Updated.Read(update.Replace("MANY", many, StringComparison.Ordinal)).Update!;
-        Assert.Throws<WorkBudgetException>(() => costly.Apply(document, Patched.Limits, WorkBudget.OfBytes(1 << 20)));
+        Assert.Throws<WorkBudgetException>(() => costly.Apply(document, Patched.Limits, Collations.Newest, WorkBudget.OfBytes(1 << 20)));
     }
 
     [Theory]

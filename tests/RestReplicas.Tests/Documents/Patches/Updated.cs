@@ -3,6 +3,7 @@ using RestReplicas.Documents.Patches;
 using RestReplicas.Documents.Patches.Updates;
 using RestReplicas.Model.Filters;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 using static RestReplicas.Tests.Documents.Patches.Patched;
 
 namespace RestReplicas.Tests.Documents.Patches;
@@ -27,7 +28,9 @@ internal static class Updated
             return default;
         }
 
-        var (body, fault) = document is null ? valid.Create(seed, Limits, Limitless) : valid.Apply(Bytes(document), Limits, Limitless);
+        var (body, fault) = document is null
+            ? valid.Create(seed, Limits, Collations.Newest, Limitless)
+            : valid.Apply(Bytes(document), Limits, Collations.Newest, Limitless);
         return (body is null ? null : Encoding.UTF8.GetString(body), fault);
     }
 }

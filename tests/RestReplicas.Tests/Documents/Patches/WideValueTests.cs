@@ -1,5 +1,6 @@
 using RestReplicas.Documents.Patches;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Tests.Documents.Patches;
 
@@ -89,6 +90,6 @@ public class WideValueTests
     private static void AssertLittleWork(Patch patch, string document)
     {
         var bytes = Patched.Bytes(document);
-        Assert.Null(patch.Apply(bytes, Patched.Limits, WorkBudget.OfBytes(6L * bytes.Length)).Fault);
+        Assert.Null(patch.Apply(bytes, Patched.Limits, Collations.Newest, WorkBudget.OfBytes(6L * bytes.Length)).Fault);
     }
 }

@@ -25,7 +25,7 @@ public sealed class FilterWorkTests
     public void The_longest_list_of_values_narrows_all_indexes_of_a_collection_and_further_work_allows_all_keys()
     {
         var filter = Parse($$$"""{"a":{"$in":[{{{string.Join(',', Enumerable.Range(0, FilterRules.MaxValues))}}}]}}""");
-        var keys = new AllowedKeys(InstantForms.ShortOffsets, isConverting: false, isFlat: true, new WorkBudget(AllowedKeys.MaxWork));
+        var keys = new AllowedKeys(Collation.ShortOffsets, isConverting: false, isFlat: true, new WorkBudget(AllowedKeys.MaxWork));
 
         var ranges = Enumerable.Range(0, 22).Select(_ => keys.At(FieldPath.Of("a"), filter)).ToList();
 
@@ -47,7 +47,7 @@ public sealed class FilterWorkTests
     private static long WorkOf(string filter, string document)
     {
         using var evaluator = new FilterEvaluator();
-        evaluator.MeetsAll([Parse(filter).WithInstants(InstantForms.ShortOffsets)], new("a", default, 0, Encoding.UTF8.GetBytes(document)));
+        evaluator.MeetsAll([Parse(filter).WithCollation(Collation.ShortOffsets)], new("a", default, 0, Encoding.UTF8.GetBytes(document)));
         return long.MaxValue - evaluator.Budget.Remaining;
     }
 

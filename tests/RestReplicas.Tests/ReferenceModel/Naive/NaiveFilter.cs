@@ -132,14 +132,18 @@ internal sealed partial class NaiveFilter(bool numbersAreAlsoNames, int level = 
         "$regex" => PatternOf(operand, ignoresCase: $"{FieldOf(operators, "$options")}" == "i").IsMatch(text),
         "$prefix" => text.StartsWith(operand, StringComparison.Ordinal),
         "$like" => Folded(text).Contains(Folded(operand), StringComparison.Ordinal),
-        "$ieq" => LowerAscii(Instant(text, level)) == LowerAscii(Instant(operand, level)),
+        "$ieq" => Lower(Instant(text, level)) == Lower(Instant(operand, level)),
         _ => throw new ArgumentException($"{name} is no operator.", nameof(name)),
     };
 
     private static Regex PatternOf(string pattern, bool ignoresCase) =>
         Patterns.GetOrAdd((pattern, ignoresCase ? RegexOptions.IgnoreCase : RegexOptions.None), key => new(key.Pattern, key.Options));
 
-    private static string LowerAscii(string text) => string.Concat(text.Select(c => char.IsAsciiLetter(c) ? char.ToLowerInvariant(c) : c));
+    private string Lower(string text) => string.Concat(text.Select(letter =>
+    {
+        var lower = char.ToLowerInvariant(letter);
+        return char.IsAscii(letter) || (level >= ClusterLevel.UnicodeCollation && !char.IsAscii(lower)) ? lower : letter;
+    }));
 
     [GeneratedRegex(@"(?<!\\)\.")]
     private static partial Regex UnescapedDot();

@@ -17,9 +17,16 @@ internal static class NaiveOrder
         string[] paths = [.. named, named is [.., ['-', ..]] ? "-.id" : ".id"];
         return Comparer<SampleDocument>.Create((a, b) => paths.Select(path => Compare(a, b, path)).FirstOrDefault(order => order != 0));
 
-        int Compare(SampleDocument a, SampleDocument b, string path) => path.StartsWith('-')
-            ? -Compare(a, b, path[1..])
-            : NaiveValues.CompareSorted(ValueAt(a, path), ValueAt(b, path), level);
+        int Compare(SampleDocument a, SampleDocument b, string path)
+        {
+            if (path.StartsWith('-'))
+            {
+                return -Compare(a, b, path[1..]);
+            }
+
+            var order = NaiveValues.CompareSorted(ValueAt(a, path), ValueAt(b, path), level);
+            return order == 0 && level >= ClusterLevel.UnicodeCollation ? IsInArray(a, path).CompareTo(IsInArray(b, path)) : order;
+        }
     }
 
     /// <summary>Whether a node may refuse the sort, because two documents have long strings with the same beginning.</summary>
@@ -30,6 +37,14 @@ internal static class NaiveOrder
     public static bool IsRefusal(TestResponse page, IReadOnlyList<SampleDocument> selected, string sort) =>
         page.Status == 400 && page.Field("parameter") == "sort"
         && (HasTwins(selected, sort) || ValuesOf(selected, sort).Any(values => !values.Exists(IsSingle)));
+
+    /// <summary>Whether a path names a field of an array. Such a document follows those that lack the field.</summary>
+    private static bool IsInArray(SampleDocument document, string path)
+    {
+        var names = path.Split('.');
+        return path[0] != '.' && Enumerable.Range(1, names.Length - 1).Any(count =>
+            !char.IsAsciiDigit(names[count][0]) && ValueAt(document, string.Join('.', names[..count])).ValueKind == JsonValueKind.Array);
+    }
 
     private static bool IsSingle(JsonElement value) =>
         value.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.Null or JsonValueKind.Array);

@@ -52,12 +52,18 @@ internal static partial class NaiveValues
             return 0;
         }
 
-        if (TimeOfDay().Match(limit) is { Success: true } local && local.Length == limit.Length && TimeOfDay().IsMatch(text))
+        var isLocal = TimeOfDay().Match(limit) is { Success: true } local && local.Length == limit.Length;
+        var hasOffset = Instant(limit, level) != limit;
+        if (isLocal && TimeOfDay().IsMatch(text))
         {
             return ClockOf(text).CompareTo(ClockOf(limit));
         }
 
-        var hasOffset = Instant(limit, level) != limit;
+        if ((isLocal || hasOffset) && level >= ClusterLevel.UnicodeCollation && DayOrMonth().IsMatch(text))
+        {
+            return DateTime.Parse(text, CultureInfo.InvariantCulture).CompareTo(ClockOf(limit));
+        }
+
         return CompareBytes(hasOffset ? Instant(text, level) : text, Instant(limit, level), int.MaxValue);
     }
 
@@ -85,14 +91,15 @@ internal static partial class NaiveValues
     /// <summary>Returns a time with an offset in UTC, as a string that sorts as the instant does, and any other string as it is.</summary>
     public static string Instant(string text, int level = Newest)
     {
-        var isInstant = (level >= ClusterLevel.Instants && TimeWithOffset().IsMatch(text))
-            || (level >= ClusterLevel.ShortOffsets && TimeWithShortOffset().IsMatch(text));
+        var time = level >= ClusterLevel.UnicodeCollation ? text.Split('[')[0] : text;
+        var isInstant = (level >= ClusterLevel.Instants && TimeWithOffset().IsMatch(time))
+            || (level >= ClusterLevel.ShortOffsets && TimeWithShortOffset().IsMatch(time));
         if (!isInstant)
         {
             return text;
         }
 
-        var utc = DateTimeOffset.Parse(text, CultureInfo.InvariantCulture).UtcDateTime;
+        var utc = DateTimeOffset.Parse(time, CultureInfo.InvariantCulture).UtcDateTime;
         return utc.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture) + "\0";
     }
 

@@ -150,7 +150,7 @@ public sealed class UniqueEntryTests : StoreTest
     /// <summary>Other releases compare their digests with it.</summary>
     [Theory]
     [InlineData(ClusterLevel.AllVersions - 1, "6338c0dcd86fc41f2e1167971cd5e64e")]
-    [InlineData(ClusterLevel.Newest, "17a466a60de6c4f443d503febe1056bf")]
+    [InlineData(ClusterLevel.Newest, "84414d7c76f2cd513e4326c06261091b")]
     public async Task The_digest_of_constraints_and_unique_index_entries_never_changes(int level, string digest)
     {
         World = await AtLevel(level);

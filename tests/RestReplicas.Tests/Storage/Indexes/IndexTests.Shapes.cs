@@ -7,9 +7,10 @@ using static RestReplicas.Tests.Storage.StoreWorld;
 
 namespace RestReplicas.Tests.Storage.Indexes;
 
-// Which indexes are flat.
+// Which indexes are flat, at the levels where the key "missing" can hide an array.
 public sealed partial class IndexTests
 {
+    private const int LevelWithShapes = ClusterLevel.UnicodeCollation - 1;
     private const string WithObject = """{"tags":[1],"lines":{"sku":"a"}}""";
     private const string WithArray = """{"lines":[{"sku":"a"}]}""";
 
@@ -31,14 +32,14 @@ public sealed partial class IndexTests
     [InlineData("a.1.b", """{"a":[[]]}""", false)]
     [InlineData(@"a\.b", """{"a":[]}""", false)]
     public void A_path_crosses_an_array_that_it_enters_by_a_name(string paths, string body, bool crosses) =>
-        Assert.Equal(crosses, ArrayCrossing.IsIn(Encoding.UTF8.GetBytes(body), IndexPaths.Parse(paths)!));
+        Assert.Equal(crosses, IndexPaths.Parse(paths)!.CrossArrayIn(Encoding.UTF8.GetBytes(body)));
 
     [Fact]
     public void A_deep_field_does_not_count_as_an_array_on_the_way()
     {
         var body = $$"""{"deep":{{new string('[', 500)}}{{new string(']', 500)}}}""";
 
-        Assert.False(ArrayCrossing.IsIn(Encoding.UTF8.GetBytes(body), IndexPaths.Parse("a.b")!));
+        Assert.False(IndexPaths.Parse("a.b")!.CrossArrayIn(Encoding.UTF8.GetBytes(body)));
     }
 
     [Theory, Tier(Tier.Full)]
@@ -46,6 +47,7 @@ public sealed partial class IndexTests
     [InlineData("without")] // its key is "missing" before and after
     public async Task An_index_is_flat_until_a_write_puts_an_array_on_the_way_of_a_path(string id)
     {
+        World = await AtLevel(LevelWithShapes);
         await World.RunAll(Put("a", WithObject), Put("without"));
         await RunAndFill([Index("sku", "lines.sku"), Index("pair", "n,lines.n"), Index("tags", "tags")]);
         Assert.Equal("pair sku tags", FlatIndexes(World));
@@ -63,6 +65,7 @@ public sealed partial class IndexTests
     [Fact]
     public async Task A_read_sees_the_shape_of_its_own_state()
     {
+        World = await AtLevel(LevelWithShapes);
         await RunAndFill([Put("a", WithObject), Index("sku", "lines.sku")]);
         using var connection = SqliteConnections.OpenReader(World.Data.Database);
         using var transaction = connection.BeginTransaction(deferred: true);
@@ -77,14 +80,16 @@ public sealed partial class IndexTests
     [Fact]
     public async Task An_index_that_is_built_again_has_the_shape_of_the_present_documents()
     {
+        World = await AtLevel(LevelWithShapes);
         await RunAndFill([Put("a", WithArray), Put("b", WithObject), Index("sku", "lines.sku")]);
-        World.Store.Repairs.RebuildIndex(3);
+        var number = World.Query("SELECT number FROM indexes").Single();
+        World.Store.Repairs.RebuildIndex(number);
         await World.Run(Put("c", WithObject));
         await Ready(World);
         Assert.Equal("", FlatIndexes(World));
         await World.Run(Delete("a"));
 
-        World.Store.Repairs.RebuildIndex(3);
+        World.Store.Repairs.RebuildIndex(number);
 
         await Eventually.Holds(() => FlatIndexes(World) == "sku");
         await World.Run(NoIndex("sku"));
@@ -133,6 +138,7 @@ public sealed partial class IndexTests
     [Fact, Tier(Tier.Full)]
     public async Task A_snapshot_carries_the_shapes_of_its_indexes()
     {
+        World = await AtLevel(LevelWithShapes);
         await RunAndFill([Put("a", WithArray), Index("sku", "lines.sku"), Index("city", "to.city")]);
         using var other = new StoreWorld();
         await other.RunAll([Put("a"), Index("sku", "lines.sku")]);
@@ -147,6 +153,7 @@ public sealed partial class IndexTests
     [Fact, Tier(Tier.Full)]
     public async Task The_background_check_finds_an_index_that_is_wrongly_marked_as_flat()
     {
+        World = await AtLevel(LevelWithShapes);
         await RunAndFill([Put("a", WithArray), Index("sku", "lines.sku")]);
         World.Close();
         World.Tamper($"UPDATE index_shapes SET shape = {(int)IndexShape.Flat}");

@@ -18,5 +18,5 @@ internal static class Spelling
     /// <summary>Makes naming styles equal: <c>firstName</c>, <c>first_name</c>, <c>First Name</c>.</summary>
     public static string PlainName(string name) => string.Concat(Plain(name).Where(c => c is not ('_' or '-' or ' ' or '\\')));
 
-    private static byte[] WithoutCase(string text) => ValueKey.WithoutCase(ValueKey.OfString(Encoding.UTF8.GetBytes(text)));
+    private static byte[] WithoutCase(string text) => CaselessKey.Of(ValueKey.OfString(Encoding.UTF8.GetBytes(text)), Collations.Newest);
 }

@@ -12,11 +12,14 @@ public static class Cursor
 {
     private const byte Format = 2;
 
-    /// <summary>The same format, for a position with <see cref="QueryPosition.HasShortOffsets"/>.</summary>
-    private const byte FormatWithShortOffsets = 3;
+    /// <summary>The same format, for a position with keys.</summary>
+    private const byte FormatWithKeys = 3;
 
     /// <summary>The format in which a <see cref="QueryPosition.Record"/> follows the id.</summary>
     private const byte FormatWithRecord = 4;
+
+    /// <summary>The first format, for a position with <see cref="QueryPosition.IsUnicode"/> and keys that depend on it.</summary>
+    private const byte FormatWithUnicodeKeys = 5;
 
     private const int ChecksumLength = 8;
 
@@ -29,7 +32,8 @@ public static class Cursor
         packed.Byte(position switch
         {
             { Record: not null } => FormatWithRecord,
-            { HasShortOffsets: true } => FormatWithShortOffsets,
+            { IsUnicode: true } when position.Keys.Any(QueryPosition.DependsOnCollation) => FormatWithUnicodeKeys,
+            { Keys.Count: > 0 } => FormatWithKeys,
             _ => Format,
         });
         packed.Int(position.Keys.Count);
@@ -83,7 +87,7 @@ public static class Cursor
     private static QueryPosition? ReadPosition(ByteReader packed)
     {
         var format = packed.Byte();
-        if (format is not (Format or FormatWithShortOffsets or FormatWithRecord))
+        if (format is not (Format or FormatWithKeys or FormatWithRecord or FormatWithUnicodeKeys))
         {
             return null;
         }
@@ -98,7 +102,7 @@ public static class Cursor
         var record = format == FormatWithRecord ? BulkCodec.ReadMark(packed) : null;
         Position? firstStep = packed.AtEnd ? null : packed.Position();
         return keys.All(key => key.Length is > 0 and <= ValueKey.MaxLength) && NameRules.CheckId(id) is null
-            ? new(keys, id) { HasShortOffsets = format == FormatWithShortOffsets, FirstStep = firstStep, Record = record }
+            ? new(keys, id) { IsUnicode = format == FormatWithUnicodeKeys, FirstStep = firstStep, Record = record }
             : null;
     }
 

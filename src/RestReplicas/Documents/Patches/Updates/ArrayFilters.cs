@@ -5,13 +5,13 @@ namespace RestReplicas.Documents.Patches.Updates;
 
 /// <summary>The field <c>arrayFilters</c> of an update, which says which elements each <c>$[name]</c> stands for.</summary>
 /// <param name="Parsed">All filters together; null if there are none.</param>
-public sealed partial record ArrayFilters(IReadOnlyDictionary<string, Filter> ByName, JsonFilter? Parsed)
+public sealed partial record ArrayFilters(IReadOnlyDictionary<string, CollatedFilter> ByName, JsonFilter? Parsed)
 {
     public const string Field = "arrayFilters";
 
     public const string Example = """[{"line.count": {"$gt": 1}}]""";
 
-    public static readonly ArrayFilters None = new(new Dictionary<string, Filter>(), Parsed: null);
+    public static readonly ArrayFilters None = new(new Dictionary<string, CollatedFilter>(), Parsed: null);
 
     /// <summary>Whether a body has filters. Generated clients send an empty array for none.</summary>
     public static bool AreGiven(JsonSlice? value) =>
@@ -35,8 +35,8 @@ public sealed partial record ArrayFilters(IReadOnlyDictionary<string, Filter> By
             return Refuse(error!.Detail, error.Place);
         }
 
-        var byName = new Dictionary<string, Filter>();
-        foreach (var (number, filter) in parsed.Filter.WithInstants(InstantForms.ShortOffsets).Conjuncts.Index())
+        var byName = new Dictionary<string, CollatedFilter>();
+        foreach (var (number, filter) in parsed.Filter.Conjuncts.Index())
         {
             if (NamesIn(filter).Distinct().ToList() is not [var name] || !Name().IsMatch(name))
             {
@@ -44,7 +44,7 @@ public sealed partial record ArrayFilters(IReadOnlyDictionary<string, Filter> By
                 return Refuse($"{Rule} For lines.$[line], write {Example}.", $"/{number}");
             }
 
-            if (!byName.TryAdd(name, filter))
+            if (!byName.TryAdd(name, new CollatedFilter(filter)))
             {
                 return Refuse($"Two array filters are named '{name}'. Put their conditions into one object.", $"/{number}");
             }

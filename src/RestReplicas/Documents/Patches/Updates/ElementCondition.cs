@@ -17,7 +17,7 @@ internal static class ElementCondition
             .Select(field => field.Path.Names.Count == array.Count ? OfElement(field) : OfElementField(field, array.Count))
             .OfType<Filter>()
             .ToList();
-        return alternatives.Count == only.Alternatives.Count ? Filter.Any(alternatives).WithInstants(InstantForms.ShortOffsets) : null;
+        return alternatives.Count == only.Alternatives.Count ? Filter.Any(alternatives) : null;
     }
 
     /// <summary>

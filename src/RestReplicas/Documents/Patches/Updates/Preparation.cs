@@ -41,7 +41,7 @@ internal sealed record Preparation
 
     /// <summary>Returns the error for the first filter that a filled document does not meet; null if it meets all.</summary>
     /// <exception cref="WorkBudgetException">The filters take too much work.</exception>
-    public PatchError? Check(EditableValue filled, WorkBudget work)
+    public PatchError? Check(EditableValue filled, Collation collation, WorkBudget work)
     {
         if (Required is null)
         {
@@ -50,7 +50,7 @@ internal sealed record Preparation
 
         using var evaluator = new FilterEvaluator { Budget = work };
         var document = new ListedDocument(id: "", version: default, updatedAt: 0, filled.Text.Span);
-        var filters = Required.Filter.WithInstants(InstantForms.ShortOffsets).Conjuncts;
+        var filters = Required.Filter.WithCollation(collation).Conjuncts;
         var meetsAll = evaluator.MeetsAll(filters, document);
         work.Read(filled.Size);
         for (var number = 0; !meetsAll && number < filters.Count; number++)

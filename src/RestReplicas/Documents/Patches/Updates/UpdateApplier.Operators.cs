@@ -14,8 +14,8 @@ internal sealed partial class UpdateApplier
             Fail(operation, PatchErrorKind.NotANumber),
         UpdateVerb.Increment => PatchValues.Add(value, operation.Value, work) ?? Fail(operation, PatchErrorKind.NumberTooLong),
         UpdateVerb.Multiply => PatchValues.Multiply(value, operation.Value, work) ?? Fail(operation, PatchErrorKind.NumberTooLong),
-        UpdateVerb.Min => value is null || PatchValues.Compare(operation.Value, value, work) < 0 ? operation.Value : value,
-        UpdateVerb.Max => value is null || PatchValues.Compare(operation.Value, value, work) > 0 ? operation.Value : value,
+        UpdateVerb.Min => value is null || PatchValues.Compare(operation.Value, value, collation, work) < 0 ? operation.Value : value,
+        UpdateVerb.Max => value is null || PatchValues.Compare(operation.Value, value, collation, work) > 0 ? operation.Value : value,
         _ when value is { Kind: not JsonValueKind.Array } => Fail(operation, PatchErrorKind.NotAnArray),
         UpdateVerb.Push => Push(operation, value),
         UpdateVerb.AddToSet => AddToSet(operation, value),
@@ -36,10 +36,10 @@ internal sealed partial class UpdateApplier
     private EditableValue AddToSet(UpdateOperation add, EditableValue? array)
     {
         List<EditableMember> elements = [.. MembersOf(array)];
-        var present = elements.Select(element => PatchValues.KeyOf(element.Value, work)).ToHashSet(ValueKey.Comparer);
+        var present = elements.Select(element => KeyOf(element)).ToHashSet(ValueKey.Comparer);
         foreach (var element in MembersOf(add.Value))
         {
-            if (present.Add(PatchValues.KeyOf(element.Value, work)))
+            if (present.Add(KeyOf(element)))
             {
                 elements.Add(element);
             }
@@ -56,9 +56,11 @@ internal sealed partial class UpdateApplier
 
     private EditableValue PullAll(UpdateOperation pull, EditableValue array)
     {
-        var pulled = MembersOf(pull.Value).Select(element => PatchValues.KeyOf(element.Value, work)).ToHashSet(ValueKey.Comparer);
-        return WithElements(array, [.. MembersOf(array).Where(element => !pulled.Contains(PatchValues.KeyOf(element.Value, work)))]);
+        var pulled = MembersOf(pull.Value).Select(element => KeyOf(element)).ToHashSet(ValueKey.Comparer);
+        return WithElements(array, [.. MembersOf(array).Where(element => !pulled.Contains(KeyOf(element)))]);
     }
+
+    private byte[] KeyOf(EditableMember element) => PatchValues.KeyOf(element.Value, collation, work);
 
     /// <summary>Returns the value at the operation's path; null if it is missing, or cannot be moved.</summary>
     private EditableValue? FindRenamed(UpdateOperation source)

@@ -1,4 +1,5 @@
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Documents.Patches.Updates;
 
@@ -7,7 +8,8 @@ namespace RestReplicas.Documents.Patches.Updates;
 /// missing one, and returns what replaces it: the same instance if nothing changes.
 /// </summary>
 /// <param name="isNew">Whether an upsert is creating the document.</param>
-internal sealed partial class UpdateApplier(EditableValue document, ArrayFilters arrayFilters, bool isNew, long maxBytes, WorkBudget work)
+internal sealed partial class UpdateApplier(
+    EditableValue document, ArrayFilters arrayFilters, bool isNew, long maxBytes, Collation collation, WorkBudget work)
 {
     /// <summary>The cost of visiting or adding a field or an element: as much as parsing this number of bytes.</summary>
     private const long BytesPerMember = 32;
@@ -149,10 +151,10 @@ internal sealed partial class UpdateApplier(EditableValue document, ArrayFilters
     }
 
     /// <summary>Returns for each element whether it meets the filter.</summary>
-    private List<bool> Test(EditableValue array, Filter filter)
+    private List<bool> Test(EditableValue array, CollatedFilter filter)
     {
         using var evaluator = new FilterEvaluator { Budget = work };
-        var results = evaluator.TestElements(filter, array.Text.Span);
+        var results = evaluator.TestElements(filter[collation], array.Text.Span);
         return work.IsSpent ? throw new WorkBudgetException() : results;
     }
 

@@ -35,8 +35,8 @@ internal sealed record UpdateOperation(UpdateVerb Verb, string Operator, UpdateP
     public int Slice { get; init; } = int.MaxValue;
 
     /// <summary>The elements that a <c>$pull</c> removes.</summary>
-    public Filter? Pulled { get; init; }
+    public CollatedFilter? Pulled { get; init; }
 
     /// <summary>The condition for the element that a <c>$</c> in the path stands for.</summary>
-    public Filter? Matched { get; init; }
+    public CollatedFilter? Matched { get; init; }
 }

@@ -28,7 +28,7 @@ internal sealed partial class UpdateParser(DocumentOptions limits, IReadOnlyList
     };
 
     private readonly UpdateTree _tree = new();
-    private readonly Dictionary<FieldPath, Filter> _conditionsOfArrays = [];
+    private readonly Dictionary<FieldPath, CollatedFilter> _conditionsOfArrays = [];
     private JsonFilter? _pulled;
     private Preparation _preparation = Preparation.None;
     private int _operations;
@@ -122,11 +122,11 @@ internal sealed partial class UpdateParser(DocumentOptions limits, IReadOnlyList
         }
     }
 
-    private IReadOnlyList<Filter> ReadPulled(Part pull)
+    private List<CollatedFilter> ReadPulled(Part pull)
     {
         _pulled = JsonFilter.ParseForElements(pull.Value.Text.Span, out var error)
             ?? throw (pull with { Pointer = pull.Pointer + error!.Place }).Refusal(error.Detail);
-        return _pulled.Filter.WithInstants(InstantForms.ShortOffsets).Conjuncts;
+        return [.. _pulled.Filter.Conjuncts.Select(filter => new CollatedFilter(filter))];
     }
 
     private UpdateOperation ReadOperand(UpdateOperation operation, Part operand)
@@ -160,7 +160,7 @@ internal sealed partial class UpdateParser(DocumentOptions limits, IReadOnlyList
         }
     }
 
-    private Filter? FindCondition(UpdatePath path, Part operand)
+    private CollatedFilter? FindCondition(UpdatePath path, Part operand)
     {
         if (path.MatchedArray is not { } names)
         {
@@ -168,13 +168,17 @@ internal sealed partial class UpdateParser(DocumentOptions limits, IReadOnlyList
         }
 
         var array = FieldPath.Of(names);
-        var condition = _conditionsOfArrays.GetValueOrDefault(array) ?? ElementCondition.Find(where, names);
+        if (_conditionsOfArrays.TryGetValue(array, out var known))
+        {
+            return known;
+        }
+
+        var condition = ElementCondition.Find(where, names);
         operand.Require(
             condition is not null,
             $"$ needs a filter with exactly one condition on '{array}' that is not negated. Put conditions that the same element must "
             + "meet into one $elemMatch. Or write a position, $[] for all elements, or $[name] with 'arrayFilters'.");
-        _conditionsOfArrays[array] = condition;
-        return condition;
+        return _conditionsOfArrays[array] = new CollatedFilter(condition);
     }
 
     private void Add(UpdateOperation operation, Part operand)

@@ -1,4 +1,5 @@
 using RestReplicas.Model.Json;
+using RestReplicas.Storage.Indexes;
 
 namespace RestReplicas.Storage.Queries.Planning;
 
@@ -6,11 +7,11 @@ namespace RestReplicas.Storage.Queries.Planning;
 /// Translates filters into the keys of an index: each document that meets a filter has an entry whose key, at the given path, is in the
 /// returned ranges. These are in ascending order. Null stands for all keys.
 /// </summary>
-/// <param name="instants">The times that the index has as instants.</param>
-/// <param name="isConverting">Whether it still has some of them as texts.</param>
-/// <param name="isFlat">Whether no document has an array on the way of a path, apart from the one that the path names.</param>
+/// <param name="collation">The collation of the index's keys.</param>
+/// <param name="isConverting">Whether it still has keys of an earlier collation.</param>
+/// <param name="isFlat">See <see cref="LocalIndex.IsFlat"/>.</param>
 /// <param name="budget">Once it is spent, further conditions allow all keys, which is slower to read but never wrong.</param>
-internal sealed partial class AllowedKeys(InstantForms instants, bool isConverting, bool isFlat, WorkBudget budget)
+internal sealed partial class AllowedKeys(Collation collation, bool isConverting, bool isFlat, WorkBudget budget)
 {
     /// <summary>The work for all indexes of one query. It covers the most values of a query for 20 paths.</summary>
     public const long MaxWork = 20L * FilterRules.MaxValues * RangeCost;
@@ -19,6 +20,7 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
     private const int DaysCost = 10 * RangeCost;
 
     private static readonly KeyRange Missing = KeyRange.Of([(byte)ValueKey.Kind.Missing]);
+    private static readonly KeyRange InArray = KeyRange.Of(ValueKey.InArray);
     private static readonly KeyRange WholeArray = KeyRange.Of([(byte)ValueKey.Kind.Array]);
     private static readonly KeyRange WholeObject = KeyRange.Of([(byte)ValueKey.Kind.Object]);
     private static readonly KeyRange ManyMembers = KeyRange.Of(ValueKey.ManyMembers);
@@ -26,7 +28,7 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
 
     /// <summary>The ranges of ids that the filter allows.</summary>
     public static IReadOnlyList<KeyRange>? OfIds(Filter filter, WorkBudget budget) =>
-        new AllowedKeys(InstantForms.None, isConverting: false, isFlat: true, budget).At(FieldPath.Id, filter) is { } ids
+        new AllowedKeys(Collation.Plain, isConverting: false, isFlat: true, budget).At(FieldPath.Id, filter) is { } ids
             ? KeyRange.Intersect(ids, [Texts])
             : null;
 
@@ -70,7 +72,7 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
         Filter.AllOf(var parts) => OfAll(indexed, parts),
         Filter.AnyOf(var parts) => OfAny(indexed, parts),
         Filter.Negation(Filter.Field field) when ReferenceEquals(field.Test, ValueTest.Exists) =>
-            (indexed.IsEach ? field.Path.Equals(indexed.Array) : Covers(indexed, field)) ? [Missing] : null,
+            (indexed.IsEach ? field.Path.Equals(indexed.Array) : Covers(indexed, field)) ? NoValue(indexed) : null,
         Filter.Negation(var part) when !indexed.IsEach && indexed != FieldPath.Id =>
             CertainAt(indexed, part) is [_, ..] excluded ? KeyRange.Subtract([KeyRange.All], excluded) : null,
         Filter.Field { Test: ValueTest.AnyElement element } field when IsOnElementsOf(indexed, field) => OfElement(indexed, field, element),
@@ -131,19 +133,32 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
 
         if (!indexed.EndsWithEach)
         {
-            var withoutElements = Contain(values, Missing) ? [Missing] : IfHidden(indexed.Array, field);
+            var withoutElements = IfHidden(indexed.Array, field, passesMissing: Contain(values, Missing));
             return [.. AsMembers(OfOneValue(indexed.InElement, field, values)), .. withoutElements];
         }
 
         var ofArrays = Contain(values, WholeArray) ? [KeyRange.OfType(ValueKey.Kind.Array)] : field.TriesElements ? AsMembers(values) : [];
-        return [.. values, .. ofArrays, .. IfHidden(indexed.Array, field)];
+        return [.. values, .. ofArrays, .. IfHidden(indexed.Array, field, passesMissing: Contain(values, Missing))];
     }
 
     /// <summary>An index has one key for a whole array, so those documents are read if the condition looks at elements.</summary>
     private IEnumerable<KeyRange> OfOneValue(FieldPath path, Filter.Field field, IReadOnlyList<KeyRange> values) =>
-        [.. values, .. field.TriesElements ? [WholeArray] : (KeyRange[])[], .. IfHidden(path, field)];
+        [.. values, .. field.TriesElements ? [WholeArray] : (KeyRange[])[], .. IfHidden(path, field, Contain(values, Missing))];
 
-    private KeyRange[] IfHidden(FieldPath path, Filter.Field field) => CrossesUnseenArrays(path, field) ? [Missing] : [];
+    /// <summary>The keys that may meet a condition although the path leads to no value.</summary>
+    private KeyRange[] IfHidden(FieldPath path, Filter.Field field, bool passesMissing = false)
+    {
+        if (passesMissing || CrossesUnseenArrays(path, field))
+        {
+            return NoValue(path);
+        }
+
+        return field.CrossesArrays && MarksArrays(path) ? [InArray] : [];
+    }
+
+    private KeyRange[] NoValue(FieldPath path) => MarksArrays(path) ? [Missing, InArray] : [Missing];
+
+    private bool MarksArrays(FieldPath path) => collation >= Collation.Unicode && ArrayCrossing.IsPossible(path);
 
     /// <summary>The keys of the values that may pass a test.</summary>
     private IReadOnlyList<KeyRange>? Passing(FieldPath indexed, ValueTest test) => test switch
@@ -180,7 +195,7 @@ internal sealed partial class AllowedKeys(InstantForms instants, bool isConverti
 
     private bool HasSameForm(FieldPath indexed, ValueTest.InRanges test) =>
         test.Time is not LocalTimeBound
-        && (instants == InstantForms.None || indexed.IsMetadata || (test.Instants != InstantForms.None && !isConverting));
+        && (collation == Collation.Plain || indexed.IsMetadata || (test.Collation != Collation.Plain && !isConverting));
 
     private IEnumerable<KeyRange> WithDays(KeyRange range)
     {

@@ -4,8 +4,8 @@ using RestReplicas.Storage.Indexes;
 namespace RestReplicas.Storage.Queries.Planning;
 
 /// <summary>Applies filters to the keys of indexes.</summary>
-/// <param name="instants">The times that the indexes have as instants.</param>
-internal sealed class IndexSlicer(HasEntries hasEntries, InstantForms instants)
+/// <param name="collation">The collation of the indexes' keys.</param>
+internal sealed class IndexSlicer(HasEntries hasEntries, Collation collation)
 {
     /// <summary>The maximum number of combinations of the values at several paths. Each one takes a search in the index.</summary>
     public const int MaxCombinations = 1024;
@@ -15,7 +15,7 @@ internal sealed class IndexSlicer(HasEntries hasEntries, InstantForms instants)
 
     private readonly WorkBudget _budget = new(AllowedKeys.MaxWork);
 
-    public AllowedKeys KeysOf(LocalIndex index) => new(instants, index.State == IndexState.Converting, index.IsFlat, _budget);
+    public AllowedKeys KeysOf(LocalIndex index) => new(collation, index.State == IndexState.Converting, index.IsFlat, _budget);
 
     /// <inheritdoc cref="AllowedKeys.OfIds"/>
     public IReadOnlyList<KeyRange>? IdsOf(Filter filter) => AllowedKeys.OfIds(filter, _budget);

@@ -34,7 +34,7 @@ internal abstract record QueryPlan
     /// <param name="SortedPaths">The number of paths that the slice and the sort begin with.</param>
     public sealed record PartlyInOrder(IndexSlice Slice, int SortedPaths) : QueryPlan;
 
-    /// <summary>Reads an index on the sort's first path that is being converted: documents can be up to a day from their place.</summary>
+    /// <summary>Reads a slice that begins as the sort does, while it is converted: documents can be up to a day from their place.</summary>
     public sealed record NearlyInOrder(IndexSlice Slice) : QueryPlan;
 
     /// <summary>Reads all documents in a slice, and sorts them.</summary>

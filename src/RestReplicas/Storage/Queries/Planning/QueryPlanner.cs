@@ -18,7 +18,7 @@ internal sealed partial class QueryPlanner(DocumentQuery query, CollectionFacts 
     /// <summary>An aggregation repeats a search at most this many times, because each time it reads all keys again.</summary>
     private const int MaxSearches = 4;
 
-    private readonly IndexSlicer _slicer = new(facts.HasEntries, query.Order.Instants);
+    private readonly IndexSlicer _slicer = new(facts.HasEntries, query.Order.Collation);
     private readonly Filter _filter = Filter.All(query.Filters);
 
     /// <summary>The ranges of ids that the filters allow, in order; null if no filter limits them.</summary>
@@ -181,7 +181,7 @@ internal sealed partial class QueryPlanner(DocumentQuery query, CollectionFacts 
         }
 
         var sorted = slice.FreePaths.Zip(query.Order.ValuePaths).TakeWhile(pair => pair.First.Equals(pair.Second)).Count();
-        if (sorted > 0 && MayHaveTimesAsTexts(slice))
+        if (sorted > 0 && MayBeOutOfOrder(slice))
         {
             return new QueryPlan.NearlyInOrder(slice);
         }
@@ -196,8 +196,13 @@ internal sealed partial class QueryPlanner(DocumentQuery query, CollectionFacts 
 
     private bool HasOrder(IndexSlice slice) => slice.FreePaths.SequenceEqual(query.Order.ValuePaths);
 
-    private bool MayHaveTimesAsTexts(IndexSlice slice) =>
-        slice.Index.State == IndexState.Converting && facts.HasEntries(slice.Number, [InstantKey.Candidates]);
+    /// <summary>Whether the index may have keys of an earlier collation. Only those of a single path can be looked for.</summary>
+    private bool MayBeOutOfOrder(IndexSlice slice)
+    {
+        var mayHideArrays = slice.Paths.IsNested && !slice.Index.IsFlat;
+        return slice.Index.State == IndexState.Converting
+            && (slice.Paths.Count > 1 || mayHideArrays || facts.HasEntries(slice.Number, [InstantKey.Candidates]));
+    }
 
     /// <summary>
     /// Returns the source with the fewest entries, or the last of several; null if all have more than <paramref name="most"/>. The bound

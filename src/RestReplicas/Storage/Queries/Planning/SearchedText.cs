@@ -20,7 +20,7 @@ internal sealed record SearchedText(int Part, ValueTest.TextSearch Test, ValueTe
         var value = isMember ? key[1..] : key;
         return value switch
         {
-            [(byte)ValueKey.Kind.Array] or [byte.MaxValue] => true,
+            [(byte)ValueKey.Kind.Array or (byte)ValueKey.Kind.InArray or byte.MaxValue] => true,
             [(byte)ValueKey.Kind.Missing] => MayBeHidden,
             _ when isMember && Test is ValueTest.Contains { Elements: { } elements } && elements.Include(value) => true,
 
