@@ -9,7 +9,7 @@ internal static class OfferedLevel
     public const string TestVariable = "RESTREPLICAS_TEST_NEXT_LEVEL";
 
     /// <summary>Set this to <see cref="ClusterLevel.Newest"/> when that level is complete.</summary>
-    public const int OutsideTests = 8;
+    public const int OutsideTests = 9;
 
     public static int Value { get; } = Environment.GetEnvironmentVariable(TestVariable) == "1" ? ClusterLevel.Newest : OutsideTests;
 }

@@ -8,7 +8,7 @@ namespace RestReplicas.Cluster.Tests.Operations;
 public sealed class UpgradeTests : ClusterTest
 {
     /// <summary>The newest level in docs/reference/upgrade-notes.md, which an upgrade from any release must reach.</summary>
-    private const int OfferedLevel = 8;
+    private const int OfferedLevel = 9;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
