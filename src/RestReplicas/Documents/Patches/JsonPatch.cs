@@ -25,6 +25,12 @@ public sealed record PatchOperation(PatchVerb Verb, JsonPointer Path, JsonPointe
 {
     /// <summary>For <c>fill</c>, whether a null is removed first.</summary>
     public bool DropsNull { get; init; }
+
+    /// <summary>For <c>increment</c>, the least sum that is allowed; null for any.</summary>
+    public EditableValue? Minimum { get; init; }
+
+    /// <summary>For <c>increment</c>, the greatest sum that is allowed; null for any.</summary>
+    public EditableValue? Maximum { get; init; }
 }
 
 /// <summary>Parses a JSON Patch (RFC 6902): operations that are applied in order, all or none.</summary>
@@ -96,7 +102,7 @@ public static class JsonPatch
 
         if (verb == PatchVerb.Increment)
         {
-            return ReadIncrement(operation["value"] ?? whole, path, at);
+            return ReadIncrement(operation, operation["value"] ?? whole, path, at);
         }
 
         if (verb == PatchVerb.Fill)
@@ -126,7 +132,7 @@ public static class JsonPatch
     }
 
     /// <param name="amount">The operation's value, or the operation if it has none.</param>
-    private static (PatchOperation?, ValidationError?) ReadIncrement(JsonSlice amount, JsonPointer path, string at)
+    private static (PatchOperation?, ValidationError?) ReadIncrement(JsonTree operation, JsonSlice amount, JsonPointer path, string at)
     {
         if (amount.Kind != JsonValueKind.Number)
         {
@@ -140,7 +146,18 @@ public static class JsonPatch
             return Fault(tooLong, amount, at + "/value");
         }
 
-        return (new(PatchVerb.Increment, path, From: null, EditableValue.Of(amount)), null);
+        foreach (var name in (string[])["minimum", "maximum"])
+        {
+            if (operation[name] is { Kind: not JsonValueKind.Number } other)
+            {
+                return Fault($"'{name}' is a number, without quotes.", other, $"{at}/{name}");
+            }
+        }
+
+        var increment = new PatchOperation(PatchVerb.Increment, path, From: null, EditableValue.Of(amount));
+        return (increment with { Minimum = LimitOf("minimum"), Maximum = LimitOf("maximum") }, null);
+
+        EditableValue? LimitOf(string name) => operation[name] is { } limit ? EditableValue.Of(limit) : null;
     }
 
     private static (PatchOperation?, ValidationError?) ReadFill(JsonTree operation, JsonPointer path, string at)

@@ -1,5 +1,6 @@
 using RestReplicas.Documents.Json;
 using RestReplicas.Model.Json;
+using RestReplicas.Model.Values;
 
 namespace RestReplicas.Documents.Patches;
 
@@ -70,7 +71,7 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
             case PatchVerb.Remove:
                 return Edit(document, path.Tokens, PatchVerb.Remove, null);
             case PatchVerb.Increment:
-                return Increment(document, path, operation.Value!);
+                return Increment(document, path, operation);
             case PatchVerb.Fill:
                 return Fill(document, operation);
             default:
@@ -79,7 +80,7 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
     }
 
     /// <summary>A missing member counts as 0. The object that gets it must exist, as for <c>add</c>.</summary>
-    private EditableValue? Increment(EditableValue document, JsonPointer path, EditableValue amount)
+    private EditableValue? Increment(EditableValue document, JsonPointer path, PatchOperation increment)
     {
         var found = Find(document, path);
         if (found is null && _fault != PatchErrorKind.NoSuchMember)
@@ -92,14 +93,22 @@ public sealed class JsonPatchApplier(long maxBytes, int maxDepth, WorkBudget wor
             return Fail<EditableValue>(PatchErrorKind.NotANumber);
         }
 
-        if (PatchValues.Add(found, amount, work) is not { } sum)
+        if (PatchValues.Add(found, increment.Value!, work) is not { } sum)
         {
             return Fail<EditableValue>(PatchErrorKind.NumberTooLong);
+        }
+
+        if (IsLess(sum, increment.Minimum) || IsLess(increment.Maximum, sum))
+        {
+            return Fail<EditableValue>(PatchErrorKind.TestFailed);
         }
 
         var verb = found is null ? PatchVerb.Add : PatchVerb.Replace;
         return Put(document, path, verb, sum);
     }
+
+    private bool IsLess(EditableValue? number, EditableValue? other) =>
+        number is not null && other is not null && PatchValues.Compare(number, other, Collation.Plain, work) < 0;
 
     /// <summary>Does nothing unless the path names a field of an object that exists.</summary>
     private EditableValue? Fill(EditableValue document, PatchOperation fill)

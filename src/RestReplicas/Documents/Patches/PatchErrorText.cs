@@ -27,7 +27,7 @@ internal static class PatchErrorText
 
     private static string OfPatch(PatchErrorKind kind) => kind switch
     {
-        PatchErrorKind.TestFailed => "The value at the path differs from the tested one.",
+        PatchErrorKind.TestFailed => "The value at the path differs from the tested one, or an increment would pass its limit.",
         PatchErrorKind.NoSuchMember => "There is no such field.",
         PatchErrorKind.NotAnIndex => "The path leads into an array, so it needs an index: 0, 1, 2, without leading zeros.",
         PatchErrorKind.OutOfBounds => "The array has no such element.",

@@ -58,6 +58,23 @@ public class IncrementTests
         Assert.Equal("/0/value", Patched.SyntaxFault($$"""[{"op":"increment","path":"/n"{{value}}}]""")?.Path);
 
     [Theory]
+    [InlineData("2", """{"n":10}""")]
+    [InlineData("2.01", null)]
+    [InlineData("-8", """{"n":0}""")]
+    [InlineData("-9", null)]
+    public void An_increment_fails_if_the_sum_would_pass_a_limit(string amount, string? expected)
+    {
+        var patched = Increment("""{"n":8}""", "/n", $"""{amount},"minimum":0,"maximum":1e1""");
+
+        Assert.Equal(expected, patched.Result);
+        Assert.Equal(expected is null ? PatchErrorKind.TestFailed : null, patched.Fault?.Kind);
+    }
+
+    [Fact]
+    public void A_limit_of_an_increment_must_be_a_number() =>
+        Assert.Equal("/0/maximum", Patched.SyntaxFault("""[{"op":"increment","path":"/n","value":1,"maximum":"9"}]""")?.Path);
+
+    [Theory]
     [InlineData(PatchErrorKind.NotANumber, "not a number: /n")]
     [InlineData(PatchErrorKind.NumberTooLong, "number too long: /n")]
     public void An_increment_error_is_stored_in_a_format_that_earlier_releases_read(PatchErrorKind kind, string storedTarget)
