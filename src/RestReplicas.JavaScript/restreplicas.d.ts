@@ -73,6 +73,12 @@ export interface WriteOptions extends ChangeOptions {
   ifVersion?: string | null;
 }
 
+/** Pairs of an id and a document, such as a Map. */
+export type DocumentEntries<T> = Iterable<readonly [Id, T]> | AsyncIterable<readonly [Id, T]>;
+
+/** The timeout applies to each batch. */
+export type PutManyOptions = Omit<WriteOptions, 'idempotencyKey'>;
+
 export interface PutOptions extends WriteOptions {
   /**
    * The document expires after this duration ('90s', '15m', '12h', '30d') or at this time. A later put without this option removes the
@@ -495,6 +501,8 @@ export class ReplicaStoreError extends Error {
   readonly request?: string;
   /** With 'incomplete': what the patch, the update or the restore would have returned with allowIncomplete. */
   readonly result?: Partial<PatchResult & RestoreResult>;
+  /** With putMany: the number of leading documents that are stored. With the outcome 'unknown', up to 1,000 more may be. */
+  readonly stored?: number;
   /** The write's position in the log, if it is known. */
   readonly position?: string;
   /** With 'not-unique': the name of the unique index. */
@@ -573,6 +581,8 @@ export interface ReplicaCollection<T> {
   getMany(ids: Iterable<Id> & object, options?: ReadOptions): Promise<Document<T>[]>;
   /** Stores the document, or replaces the existing one. */
   put(id: Id, document: T | string, options?: PutOptions): Promise<Document<T>>;
+  /** Stores any number of documents in batches, and returns how many. An error has the number that are `stored`. */
+  putMany(entries: DocumentEntries<T | string>, options?: PutManyOptions): Promise<number>;
   /** Stores a new document under a generated id. That id is also the `idempotencyKey`; if you pass a key, it becomes the id. */
   add(document: T | string, options?: PutOptions): Promise<Document<T>>;
   /** Stores a new document. Fails with the status 412 if the id is taken. */
@@ -975,6 +985,8 @@ export interface TypedCollection<T> extends Omit<ReplicaCollection<Stored<T>>, C
   /** Stores the document, or replaces the existing one. The result's value is the argument. */
   put(id: Id, document: T, options?: PutOptions): Promise<Document<T>>;
   put(id: Id, document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
+  /** Stores any number of documents in batches, and returns how many. An error has the number that are `stored`. */
+  putMany(entries: DocumentEntries<T | Written<T>>, options?: PutManyOptions): Promise<number>;
   /** Stores a new document under a generated id. */
   add(document: T, options?: PutOptions): Promise<Document<T>>;
   add(document: Written<T>, options?: PutOptions): Promise<Document<Written<T>>>;
@@ -1095,7 +1107,7 @@ type Untyped = string | { readonly name: string; readonly path: string; readonly
 
 type CheckedCalls =
   | 'where' | 'put' | 'add' | 'update' | 'patch' | 'increment' | 'delete' | 'list' | 'page' | 'summarize'
-  | 'deleteWhere' | 'patchWhere' | 'restore' | 'putIndex' | 'modify';
+  | 'deleteWhere' | 'patchWhere' | 'restore' | 'putIndex' | 'modify' | 'putMany';
 
 type Scalar = string | number | bigint | boolean | Time;
 type Value = Scalar | object;

@@ -2,7 +2,8 @@ import { checkFunction } from './arguments/checks.js';
 import { documentText, patchText } from './arguments/json.js';
 import { createName, documentPath, idOfResult, nameText } from './arguments/names.js';
 import {
-  checkFeedOptions, checkOptions, forModification, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS, WRITE_OPTIONS,
+  CALL_OPTIONS, checkFeedOptions, checkOptions, forModification, forNewDocument, FRESHNESS_OPTIONS, READ_OPTIONS,
+  WRITE_OPTIONS,
 } from './arguments/options.js';
 import { readQuery, summaryQuery, withParameters } from './arguments/query.js';
 import { defineIndex, indexDefinition, indexPath, readIndexes } from './definitions/indexes.js';
@@ -11,6 +12,7 @@ import { prepareSchema, readSchema, writeSchema } from './definitions/schema.js'
 import { followChanges } from './documents/feed.js';
 import { incrementPatch, patchAndRead } from './documents/increment.js';
 import { readMany } from './documents/many.js';
+import { ManyPuts } from './documents/many-puts.js';
 import { readNumberedPage } from './documents/numbered-pages.js';
 import { readAll } from './documents/lists.js';
 import { readPage } from './documents/pages.js';
@@ -38,6 +40,7 @@ import { updateText } from './updates/translation.js';
 /** @satisfies {Record<string, OptionNames>} */
 const OPTIONS_OF = {
   put: [...WRITE_OPTIONS, 'ifVersion', 'expires'],
+  putMany: [...CALL_OPTIONS, 'acks', 'actor'],
   modify: [...WRITE_OPTIONS, 'ifVersion', 'expires', 'upsert'],
   delete: [...WRITE_OPTIONS, 'ifVersion', 'undoable'],
   update: [...FRESHNESS_OPTIONS, 'acks', 'actor', 'expires'],
@@ -86,6 +89,11 @@ export class ReplicaCollection {
   /** @type {api.ReplicaCollection<any>['put']} */
   async put(id, document, options) {
     return this.#put(id, document, checkOptions(options, OPTIONS_OF.put));
+  }
+
+  /** @type {api.ReplicaCollection<any>['putMany']} */
+  async putMany(entries, options) {
+    return new ManyPuts(this.#connection, this.name, checkOptions(options, OPTIONS_OF.putMany)).run(entries);
   }
 
   /** @param {any[]} given an id or none, the document, and options */
