@@ -65,6 +65,7 @@ internal sealed class StoreRegistration(IServiceCollection services, StoreName n
             .ConfigureHttpClient(http => http.Timeout = Timeout.InfiniteTimeSpan)
             .ConfigurePrimaryHttpMessageHandler(ReplicaStore.CreateHandler)
             .SetHandlerLifetime(Timeout.InfiniteTimeSpan) // the handler itself renews its connections
+            .RemoveAllLoggers() // the factory would log four lines for each request, also for the polls of an idle subscription
 
             // Removes the resilience handler that project templates add to every client: it would keep asking a dead node, while the store
             // asks another one.

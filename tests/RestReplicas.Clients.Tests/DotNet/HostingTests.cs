@@ -180,6 +180,21 @@ public sealed class HostingTests
     }
 
     [Fact]
+    public async Task A_request_that_succeeds_logs_nothing()
+    {
+        using var logs = new RecordingLogs();
+        using var nodes = new ScriptedNodes(_ => Written());
+        var builder = Builder("""{"ConnectionStrings:RestReplicas":"Endpoint=http://n1;Key=rr_key"}""");
+        builder.Logging.AddProvider(logs).SetMinimumLevel(LogLevel.Information).AddFilter("Microsoft.Hosting", LogLevel.Warning);
+        builder.Services.AddRestReplicas(builder.Configuration).ConfigurePrimaryHttpMessageHandler(() => nodes);
+
+        using var host = await Start(builder);
+        await Write(host.Services.GetRequiredService<ReplicaStore>());
+
+        Assert.Equal("", logs.Text);
+    }
+
+    [Fact]
     public async Task The_API_key_is_sent_but_never_logged()
     {
         using var logs = new RecordingLogs();
@@ -189,6 +204,7 @@ public sealed class HostingTests
         builder.Services.AddHttpClient("earlier");
         builder.Services.AddRestReplicas(builder.Configuration)
             .ConfigurePrimaryHttpMessageHandler(() => nodes)
+            .AddDefaultLogger()
             .RedactLoggedHeaders(_ => false);
 
         using var host = await Start(builder);
