@@ -5,9 +5,9 @@ using RestReplicas.Client.Queries;
 namespace RestReplicas.Client;
 
 /// <summary>
-/// The filters and the order of a list, as in the URL: <c>"pages[gte]=100&amp;sort=-pages"</c>. Interpolated values are written as in the
+/// The filters and the order of a list, as in the URL: <c>$"pages[gte]=100&amp;sort=-pages"</c>. Interpolated values are written as in the
 /// documents, and escaped: <c>$"title={title}&amp;soldAt[gte]={time}"</c>. The elements of a collection are quoted, and each
-/// is a value of its own: <c>$"sku[in]={skus}"</c>.
+/// is a value of its own: <c>$"sku[in]={skus}"</c>. A <see cref="string"/> needs a cast, because its values are not escaped.
 /// </summary>
 [InterpolatedStringHandler]
 public readonly struct ListQuery
@@ -25,8 +25,8 @@ public readonly struct ListQuery
 
     private ListQuery(string text) => _parts = [writer => writer.Append(text)];
 
-    /// <summary>Uses the text unchanged.</summary>
-    public static implicit operator ListQuery(string text) => new(text);
+    /// <summary>Uses the text unchanged. Nothing in it is escaped, so it must not contain a user's input.</summary>
+    public static explicit operator ListQuery(string text) => new(text);
 
     /// <summary>Called by the compiler for an interpolated string.</summary>
     public void AppendLiteral(string value) => _parts!.Add(writer => writer.Append(value));

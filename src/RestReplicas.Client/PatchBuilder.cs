@@ -4,6 +4,7 @@ using RestReplicas.Client.Json;
 using RestReplicas.Client.Members;
 using RestReplicas.Client.Patches;
 using RestReplicas.Client.Queries;
+using RestReplicas.Client.Updates;
 
 namespace RestReplicas.Client;
 
@@ -22,7 +23,7 @@ public sealed class PatchBuilder<T>
 
     private int _calls;
 
-    private PatchBuilder(StoredMember document) => _document = document;
+    private PatchBuilder(StoredMember document) => _document = document with { ExcludesOtherForms = true };
 
     /// <summary>Sets a property, an entry of a dictionary, or an existing element of a list.</summary>
     /// <param name="member">The property: <c>p =&gt; p.Price</c>, <c>p =&gt; p.Stock["north"]</c>.</param>
@@ -93,7 +94,8 @@ public sealed class PatchBuilder<T>
         var target = Targets.Find(member, _document);
         var json = Targets.WriteAmount(amount, target, member);
         Prepare(target, isCounter: true);
-        return Add(target, PatchStep.Operation("increment", target.Pointer, json));
+        var value = NumberLimits.Of(target.ValueType) is { } limits ? $"{json},{limits.ToFields()}" : json;
+        return Add(target, PatchStep.Operation("increment", target.Pointer, value));
     }
 
     private void Prepare(StoredMember member, bool isCounter = false)

@@ -31,7 +31,8 @@ public sealed partial class ReplicaBatch
     {
         ArgumentNullException.ThrowIfNull(collection);
         ArgumentNullException.ThrowIfNull(key);
-        var single = collection.UpdateOfFirst(new QueryParts(collection.Format.Document).Where(key), update, upsert: true);
+        var query = new QueryParts(collection.Format.Document with { ExcludesOtherForms = true });
+        var single = collection.UpdateOfFirst(query.Where(key), update, upsert: true);
         return AddUpdate(collection, single);
     }
 
@@ -64,10 +65,10 @@ public sealed partial class ReplicaBatch
     {
         ArgumentNullException.ThrowIfNull(collection);
         ArgumentNullException.ThrowIfNull(condition);
-        var query = new QueryParts(collection.Format.Document).Where(condition);
+        var query = new QueryParts(collection.Format.Document with { ExcludesOtherForms = true }).Where(condition);
 
         // For an empty query, use a test that never holds. A constant false would replace the whole filter, including the id.
-        var filter = query.IsEmpty ? new FieldTest(".version", FilterOperator.In, "[]") : query.FilterOfAllForms;
+        var filter = query.IsEmpty ? new FieldTest(".version", FilterOperator.In, "[]") : query.SentFilter;
         var single = collection.UpdateOfId(id, update, upsert: false, ifVersion: null);
         return AddUpdate(collection, single with { Precondition = filter });
     }

@@ -98,7 +98,7 @@ public sealed partial class ReplicaCollection<T>
     }
 
     private Request WithSelection(Request change, QueryParts query) =>
-        Confirmed(change with { Query = query.FiltersOfChange.Where(Format.StrictTypeFilter) }, query);
+        Confirmed(change with { Query = query.Filters.Where(Format.StrictTypeFilter) }, query);
 
     private async Task<PatchResult> PatchAll(Request request, string? idempotencyKey, Func<Request, Task<Response>> send)
     {

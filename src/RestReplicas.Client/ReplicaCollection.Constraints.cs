@@ -23,7 +23,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
     /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
     /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>
-    /// <exception cref="NotSupportedException">An index cannot have such an expression.</exception>
+    /// <exception cref="NotSupportedException">The expression is unsupported, or computed in a new unique index.</exception>
     public Task PutIndexAsync(
         string name,
         Expression<Func<T, object?>> path,
@@ -44,7 +44,7 @@ public sealed partial class ReplicaCollection<T>
     /// <param name="where">The documents that a unique index concerns: <c>s =&gt; s.Status != Status.Cancelled</c>. Null for all.</param>
     /// <param name="cancellationToken">Cancels the call, but not the check of the stored documents.</param>
     /// <exception cref="ReplicaStoreException">With the problem <c>not-unique</c>: stored documents break the index.</exception>
-    /// <exception cref="NotSupportedException">An index cannot have such an expression.</exception>
+    /// <exception cref="NotSupportedException">The expression is unsupported, or computed in a new unique index.</exception>
     public Task PutIndexAsync(
         string name,
         IEnumerable<Expression<Func<T, object?>>> paths,
@@ -91,8 +91,33 @@ public sealed partial class ReplicaCollection<T>
         return PutRule($"{_path}/_schema", schema, cancellationToken);
     }
 
-    private async Task PutIndex(string name, IndexBody definition, CancellationToken cancelled) =>
-        await PutRule($"{_path}/_indexes/{Names.Check(name)}", definition.Json, cancelled).ConfigureAwait(false);
+    private async Task PutIndex(string name, IndexBody definition, CancellationToken cancelled)
+    {
+        var path = $"{_path}/_indexes/{Names.Check(name)}";
+        if (definition.Computed is { } computed && !await IsEnforced(path, cancelled).ConfigureAwait(false))
+        {
+            throw new NotSupportedException(
+                $"The unique index '{name}' was not created. '{computed}' is computed, so an update in the cluster would leave its stored "
+                + "value as it is, and admit duplicates. Index the property that it is computed from, perhaps with ignoreCase. Or keep "
+                + "the value in a property with a setter, and set that in each write.");
+        }
+
+        await PutRule(path, definition.Json, cancelled).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether a unique index exists. A program may put it again at each start.</summary>
+    private async Task<bool> IsEnforced(string path, CancellationToken cancelled)
+    {
+        var request = new Request(HttpMethod.Get, path) { Consistency = ReadConsistency.Linearizable, MayFindNothing = true };
+        var answer = await _store.Send(request, cancelled).ConfigureAwait(false);
+        if (!answer.IsSuccess)
+        {
+            return false;
+        }
+
+        var index = JsonText.Parse(answer.Body.Span);
+        return index.GetProperty("unique").GetBoolean() && !index.GetProperty("state").ValueEquals("failed");
+    }
 
     /// <summary>Repeats the request while the cluster answers 202, which means that it still checks the stored documents.</summary>
     private async Task PutRule(string path, string definition, CancellationToken cancelled)

@@ -91,7 +91,7 @@ public sealed partial class ReplicaCollection<T>
     private PageReader ReaderOf(QueryParts query, long offset, string? cursor = null)
     {
         var isChecked = cursor is not null;
-        return new(RequestFor(query), query.Omitted, offset, Send, _store.Logger) { Cursor = cursor };
+        return new(RequestFor(query), ShapeOf(query), offset, Send, _store.Logger) { Cursor = cursor };
 
         async Task<Response> Send(Request request, CancellationToken cancelled)
         {
@@ -112,4 +112,7 @@ public sealed partial class ReplicaCollection<T>
         await CheckUndecided(query with { Consistency = query.Consistency.Or(_store.Consistency) }, cancelled).ConfigureAwait(false);
         return !query.IsEmpty;
     }
+
+    /// <summary>Only a whole document shows whether it is unreadable, and has to be skipped.</summary>
+    private QueryParameter? ShapeOf(QueryParts query) => (_store.OnUnreadable is null ? query : query with { Selected = [] }).Shape;
 }

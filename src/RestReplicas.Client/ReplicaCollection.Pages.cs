@@ -13,7 +13,7 @@ public sealed partial class ReplicaCollection<T>
     /// also when nodes fail.
     /// </summary>
     /// <param name="query">
-    /// Filters and a sort: <c>"pages[gte]=100&amp;sort=-pages"</c>, or <c>$"title={title}"</c>, which escapes the value.
+    /// Filters and a sort: <c>$"pages[gte]=100&amp;sort=-pages"</c>, or <c>$"title={title}"</c>, which escapes the value.
     /// </param>
     /// <param name="consistency">How fresh the data must be. By default, as in <see cref="ReplicaStoreOptions.Consistency"/>.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
@@ -23,7 +23,7 @@ public sealed partial class ReplicaCollection<T>
 
     /// <summary>Counts the matching documents and adds up their numbers, by group. Reads all pages of the result.</summary>
     /// <param name="query">
-    /// The paths to group by and to add up, and filters: <c>"group=soldAt[month],shop&amp;sum=price&amp;status=paid"</c>.
+    /// The paths to group by and to add up, and filters: <c>$"group=soldAt[month],shop&amp;sum=price&amp;status=paid"</c>.
     /// </param>
     /// <param name="consistency">How fresh the data must be. By default, as in <see cref="ReplicaStoreOptions.Consistency"/>.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -78,7 +78,7 @@ public sealed partial class ReplicaCollection<T>
             yield break;
         }
 
-        var reader = new PageReader(request, omitted: [], offset: 0, SendForPart, _store.Logger);
+        var reader = new PageReader(request, shape: null, offset: 0, SendForPart, _store.Logger);
         await foreach (var (page, answer) in reader.ReadAll(cancelled).ConfigureAwait(false))
         {
             foreach (var document in DocumentsOf(page, answer, id))

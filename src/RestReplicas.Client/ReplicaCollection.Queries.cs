@@ -53,7 +53,7 @@ public sealed partial class ReplicaCollection<T>
     }
 
     internal Aggregation Aggregate(QueryParts query) => new(
-        query.WithoutOrder() with { Omitted = [] },
+        query.WithoutOrder() with { Omitted = [], Selected = [] },
         query.Document,
         Summarize,
         ReadValues,
@@ -78,12 +78,45 @@ public sealed partial class ReplicaCollection<T>
     /// <summary>Throws if the result depends on a value that the cluster does not have, such as that of a missing field.</summary>
     private async Task CheckUndecided(QueryParts query, CancellationToken cancelled)
     {
+        foreach (var field in query.UsedFields)
+        {
+            // An earlier state may have other forms than the present.
+            var check = query.Consistency.IsHistorical
+                ? CheckForms(field, query.Consistency, cancelled)
+                : _store.CheckedFields.Check((Name, typeof(T), field.Key), () => CheckForms(field, default, _store.Disposed), cancelled);
+            await check.ConfigureAwait(false);
+        }
+
         foreach (var (documents, error) in query.Doubts)
         {
-            if (!documents.IsEmpty && await FindId(documents, cancelled).ConfigureAwait(false) is { } id)
-            {
-                throw new NotSupportedException($"The query was not run: the document '{id}' in '{Name}' {error}");
-            }
+            await ThrowIfAny(documents, error, cancelled).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Searches for all other forms together, because each search may read the whole collection.</summary>
+    private async Task CheckForms(UsedField field, ReadConsistency consistency, CancellationToken cancelled)
+    {
+        var all = new QueryParts(Format.Document) { Consistency = consistency };
+        var forms = field.Forms.ToList();
+        var inAnyForm = all.Where(Condition.Or(forms.Select(form => form.Documents)));
+        if (inAnyForm.IsEmpty || await FindId(inAnyForm, cancelled).ConfigureAwait(false) is not { } id)
+        {
+            return;
+        }
+
+        foreach (var form in forms)
+        {
+            await ThrowIfAny(all.WhereIdIn([id]).Where(form.Documents), form.Error!, cancelled).ConfigureAwait(false);
+        }
+
+        await CheckForms(field, consistency, cancelled).ConfigureAwait(false); // that document was just repaired
+    }
+
+    private async Task ThrowIfAny(QueryParts documents, string error, CancellationToken cancelled)
+    {
+        if (!documents.IsEmpty && await FindId(documents, cancelled).ConfigureAwait(false) is { } id)
+        {
+            throw new NotSupportedException($"The query was not run: the document '{id}' in '{Name}' {error}");
         }
     }
 

@@ -33,7 +33,7 @@ public sealed partial class ReplicaCollection<T>
     /// </summary>
     /// <param name="time">A time before the mistake.</param>
     /// <param name="query">
-    /// Filters that select documents by their content at that time: <c>"arrival[prefix]=2027-08"</c>. By default all.
+    /// Filters that select documents by their content at that time: <c>$"arrival[prefix]=2027-08"</c>. By default all.
     /// </param>
     /// <param name="until">
     /// A time after the mistake, to undo changes too: only documents that were deleted before this time are restored, and documents whose

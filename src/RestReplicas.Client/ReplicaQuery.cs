@@ -167,7 +167,7 @@ public sealed partial class ReplicaQuery<T> : ReplicaSequence<T>
         bool all = false, string? idempotencyKey = null, CancellationToken cancellationToken = default) =>
         _collection.Delete(_parts, all, idempotencyKey, cancellationToken);
 
-    /// <summary>Returns the filters and the sort, as a string that this client's other calls take.</summary>
+    /// <summary>Returns the filters and the sort, as a string that this client's other calls take after a cast to ListQuery.</summary>
     /// <remarks>The string also works in a URL, unless a condition needs JSON. It then has <c>.where=</c>, which nodes refuse.</remarks>
     public override string ToString() => _parts.IsEmpty ? ListQuery.NoDocument : _parts.ToString();
 }

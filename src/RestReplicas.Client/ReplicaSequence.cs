@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Hosting;
 using RestReplicas.Client.Queries;
@@ -8,7 +9,6 @@ namespace RestReplicas.Client;
 /// The matches of a query, or a part of them, which can only be read. The methods have the signatures and the meaning of LINQ's, but the
 /// cluster sends only the documents that they need.
 /// </summary>
-/// <remarks>No method takes a predicate. LINQ's overloads test a <see cref="Document{T}"/> in the program; prefer <c>Where</c>.</remarks>
 public class ReplicaSequence<T> : IAsyncEnumerable<Document<T>>, IJsonSequence
     where T : notnull
 {
@@ -30,6 +30,23 @@ public class ReplicaSequence<T> : IAsyncEnumerable<Document<T>>, IJsonSequence
     /// <summary>Returns the first documents.</summary>
     /// <param name="count">The most documents to return.</param>
     public ReplicaSequence<T> Take(int count) => new(_collection, _parts, _window.Take(count));
+
+    /// <summary>
+    /// Converts each document in the program. If the selector only names stored properties, as <c>d =&gt; new { d.Id, d.Value.Name }</c>
+    /// does, only their fields are transferred.
+    /// </summary>
+    /// <param name="selector">The conversion.</param>
+    /// <param name="selectorText">Filled in by the compiler.</param>
+    public IAsyncEnumerable<TResult> Select<TResult>(
+        Func<Document<T>, TResult> selector, [CallerArgumentExpression(nameof(selector))] string? selectorText = null)
+    {
+        ArgumentNullException.ThrowIfNull(selector);
+        var paths = _parts.Omitted is [] ? Selection.PathsFor(selectorText, _parts.Document) : [];
+        return new ReplicaSequence<T>(_collection, _parts with { Selected = paths }, _window).AsAsyncEnumerable().Select(selector);
+    }
+
+    /// <summary>Returns the same documents for LINQ's own methods, which download them, and evaluate lambdas in the program.</summary>
+    public IAsyncEnumerable<Document<T>> AsAsyncEnumerable() => this;
 
     /// <summary>Returns the exact number of documents. The cluster counts them; they are not transferred.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>

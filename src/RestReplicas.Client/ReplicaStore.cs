@@ -69,6 +69,7 @@ public sealed partial class ReplicaStore : IDisposable
         Disposed = original.Disposed;
         Updates = original.Updates;
         _downloads = original._downloads;
+        CheckedFields = original.CheckedFields;
         Subscriptions = original.Subscriptions;
     }
 
@@ -187,6 +188,11 @@ public sealed partial class ReplicaStore : IDisposable
     internal ReadConsistency CheckConsistency => Consistency.IsLinearizable ? Consistency : ReadConsistency.Session;
 
     internal UpdateQueue Updates { get; }
+
+    internal CheckedFields CheckedFields { get; } = new();
+
+    /// <summary>The newest position that the store has seen; null before the first response.</summary>
+    internal string? SeenPosition => _sender.SeenPosition;
 
     internal ILogger Logger { get; }
 

@@ -22,7 +22,7 @@ public sealed class UpdateBuilder<T>
     private readonly StoredMember _document;
     private readonly TypedUpdate _update = new();
 
-    private UpdateBuilder(StoredMember document) => _document = document;
+    private UpdateBuilder(StoredMember document) => _document = document with { ExcludesOtherForms = true };
 
     /// <summary>Sets a property, an entry of a dictionary, or an existing element of a list.</summary>
     /// <param name="member">The property: <c>p =&gt; p.Price</c>, <c>p =&gt; p.Stock["north"]</c>.</param>
@@ -44,7 +44,7 @@ public sealed class UpdateBuilder<T>
         return Add(new(UpdateOperator.SetOnInsert, target, target.WriteToStore(Targets.Fit(value, target, member))));
     }
 
-    /// <summary>Adds to a number. Concurrent increments are not lost.</summary>
+    /// <summary>Adds to a number. Concurrent increments are not lost. A sum that does not fit the type is a conflict.</summary>
     /// <param name="member">The property: <c>p =&gt; p.Sold</c>.</param>
     /// <param name="amount">Negative to subtract.</param>
     public UpdateBuilder<T> Increment<TNumber>(Expression<Func<T, TNumber>> member, TNumber amount)

@@ -7,7 +7,7 @@ using static RestReplicas.Client.Filters.Condition;
 namespace RestReplicas.Client.Aggregations;
 
 /// <summary>
-/// Computes typed totals. The cluster aggregates the documents that store all values as they are read. The others, such as those that lack
+/// Computes typed totals. The cluster aggregates the documents that store all values. The others, such as those that lack
 /// a field with an initializer, are read and added here.
 /// </summary>
 /// <param name="Row">The document, or an element of <see cref="List"/>.</param>
@@ -65,8 +65,9 @@ internal sealed record Aggregation(
     {
         var groups = new SortedDictionary<object?[], Totals>(Key);
         var needsReading = NeedsReading();
-        var ofCluster = Query.Where(Not(needsReading));
-        await foreach (var document in Read(Query.Where(needsReading), cancelled).ConfigureAwait(false))
+        var query = Query with { Aggregated = [.. UsedFields()] };
+        var ofCluster = query.Where(Not(needsReading));
+        await foreach (var document in Read(query.Where(needsReading), cancelled).ConfigureAwait(false))
         {
             foreach (var row in List is null ? [document] : StoredMember.ElementsOf(List.ValueIn(outer: null, document)))
             {
@@ -98,8 +99,14 @@ internal sealed record Aggregation(
         var absences = Absence.AllOf(member).Where(absence => absence.HasValue || !absence.IsKnown);
         return Or(
             Or(absences.Select(absence => absence.IsKnown ? absence.Documents : absence.Undecided)),
-            Or(member.Fields.Select(field => Or(field.IsRespelled, Not(field.Parent!.CastTest ?? True)))),
-            member.IsPlainNumber ? FieldTest.HasType(member.Path, "string") : False);
+            Or(member.Fields.Select(field => Not(field.Parent!.CastTest ?? True))));
+    }
+
+    private IEnumerable<UsedField> UsedFields()
+    {
+        string[] inRow = List is null ? [] : [List.Path];
+        UsedField?[] others = [List is null ? null : new(List, Lists: []), Number is null ? null : new(Number, inRow)];
+        return Key.Parts.Select(part => new UsedField(part.Member, IsKeyOfDocument ? [] : inRow)).Concat(others.OfType<UsedField>());
     }
 
     private Condition NeedsReading()

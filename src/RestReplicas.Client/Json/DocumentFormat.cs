@@ -106,7 +106,10 @@ internal sealed class DocumentFormat<T>(JsonSerializerOptions options, JsonTypeI
     {
         if (type is not null)
         {
-            return (T)RefusedValues.Read(json, _subtypes is null ? type : ReaderOf(JsonText.Parse(json)))!;
+            var contract = _subtypes is null ? type : ReaderOf(JsonText.Parse(json));
+            var document = (T)RefusedValues.Read(json, contract)!;
+            Spellings.Check(json, contract);
+            return document;
         }
 
         if (typeof(T) == typeof(JsonElement))

@@ -4,6 +4,8 @@ using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Filters;
+using RestReplicas.Client.Json;
+using RestReplicas.Client.Objects;
 using RestReplicas.Client.Queries;
 
 namespace RestReplicas.Client.Members;
@@ -101,10 +103,14 @@ internal sealed class MemberFinder
         BinaryExpression { NodeType: ExpressionType.ArrayIndex } item => FindItem(item.Left, item.Right, item.Type, item),
         MethodCallExpression { Method.Name: "get_Item", Object: { } owner, Arguments: [var key] } item =>
             FindItem(owner, key, item.Type, item),
+        MethodCallExpression call when DocumentLambda.IsId(call) => IdOf(Resolve(call.Arguments[0])),
         MethodCallExpression { Method.Name: "ToLower" or "ToUpper" or "ToLowerInvariant" or "ToUpperInvariant" } =>
             throw Unsupported.Because(expression, "To ignore case, pass StringComparison.OrdinalIgnoreCase to Equals or a search."),
         _ => throw Unsupported.Because(expression, IsComputed),
     };
+
+    private static StoredMember IdOf(StoredMember document) =>
+        new(WireFormat.Default.Options, typeof(string)) { Contract = WireFormat.Default.String, Parent = document, IsId = true };
 
     private static object? ItemIn(object items, object key) => (items, key) switch
     {
@@ -115,6 +121,11 @@ internal sealed class MemberFinder
 
     private static StoredMember PropertyOf(StoredMember owner, MemberExpression access)
     {
+        if (owner is { Kind: JsonTypeInfoKind.Union, IsUnionValue: false } && access.Member.Name == "Value")
+        {
+            return Unions.ValueOf(owner);
+        }
+
         if (owner is { HasOwnConverter: true, IsDocument: false } && access.Member is PropertyInfo { Name: "Value" } value)
         {
             return TypedIds.ValueOf(owner, value, access);
@@ -128,13 +139,11 @@ internal sealed class MemberFinder
         var name = access.Member.Name;
         var property = Properties.Find(contract, access.Member) ?? throw Unsupported.InPredicate(
             access, $"{access.Member.DeclaringType!.Name}.{name} is not stored: it is ignored, hidden, or implemented explicitly.");
-        var other = name == property.Name ? JsonNamingPolicy.CamelCase.ConvertName(name) : name;
-        var readsOther = owner.Options.PropertyNameCaseInsensitive && other.Equals(property.Name, StringComparison.OrdinalIgnoreCase);
         return StoredMember.Of(property) with
         {
             Names = [.. owner.Names, property.Name],
             Parent = owner,
-            OtherName = readsOther && other != property.Name ? other : null,
+            OtherName = Properties.OtherNameOf(property),
             IsComputed = Properties.IsComputed(contract, access.Member),
             NumberHandling = property.NumberHandling ?? contract.NumberHandling ?? owner.Options.NumberHandling,
         };
@@ -148,6 +157,11 @@ internal sealed class MemberFinder
         if (to.IsAssignableFrom(from) || to.IsAssignableFrom(member.ValueType) || Numbers.IsWidening(from, to))
         {
             return member;
+        }
+
+        if (member is { IsUnionValue: true, Kind: JsonTypeInfoKind.Union })
+        {
+            return Unions.Cast(member, to, cast);
         }
 
         if (from.IsAssignableFrom(to) && member.Kind == JsonTypeInfoKind.Object)

@@ -29,6 +29,15 @@ internal static class Properties
         ? property.Set is not null || IsPopulated(contract, property, contract.Options)
         : property.CustomConverter is not UnreadConverter;
 
+    /// <summary>Returns the name in C#, or in camelCase if the stored name is that of C#. Null unless reading accepts it.</summary>
+    public static string? OtherNameOf(JsonPropertyInfo property)
+    {
+        var name = (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
+        var other = name == property.Name ? JsonNamingPolicy.CamelCase.ConvertName(name) : name;
+        var isRead = property.Options.PropertyNameCaseInsensitive && other.Equals(property.Name, StringComparison.OrdinalIgnoreCase);
+        return isRead && other != property.Name ? other : null;
+    }
+
     private static JsonPropertyInfo? FindOwn(JsonTypeInfo contract, MemberInfo member)
     {
         var identity = IdentityOf(ImplementationOf(member, contract.Type));
@@ -37,7 +46,7 @@ internal static class Properties
     }
 
     /// <summary>Identifies a member. An override has the identity of the overridden property; a <c>new</c> property has its own.</summary>
-    private static (Type? Owner, string Name) IdentityOf(MemberInfo member) => member switch
+    public static (Type? Owner, string Name) IdentityOf(MemberInfo member) => member switch
     {
         PropertyInfo { GetMethod: { } getter } => IdentityOf(getter),
         MethodInfo getter => (getter.GetBaseDefinition().DeclaringType, getter.Name),

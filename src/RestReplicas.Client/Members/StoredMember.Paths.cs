@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Filters;
 using RestReplicas.Client.Queries;
@@ -22,7 +23,7 @@ internal sealed partial record StoredMember
     /// <summary>Returns the member's value in the value of <see cref="Parent"/>.</summary>
     public Func<object, object?>? Getter { get; init; }
 
-    /// <summary>The name in C#, or in camelCase if the stored name is that of C#. Null unless reading accepts it.</summary>
+    /// <inheritdoc cref="Properties.OtherNameOf"/>
     public string? OtherName { get; init; }
 
     public bool IsElement { get; init; }
@@ -33,13 +34,33 @@ internal sealed partial record StoredMember
     /// </summary>
     public bool IsInUniqueIndex { get => field || Parent?.IsInUniqueIndex == true; init; }
 
+    /// <summary>
+    /// Whether conditions must leave out the documents that have the member in another form, because no search for such documents
+    /// precedes them. Queries have that search (<see cref="Queries.OtherForms"/>).
+    /// </summary>
+    public bool ExcludesOtherForms { get => field || IsInUniqueIndex || Parent?.ExcludesOtherForms == true; init; }
+
+    /// <summary>Whether the member stands for the document's id.</summary>
+    public bool IsId { get; init; }
+
+    /// <summary>Whether the member is the <c>Value</c> of a union, or a cast of it.</summary>
+    public bool IsUnionValue => Parent is { Kind: JsonTypeInfoKind.Union } && Property is null;
+
     public bool IsDocument => Parent is null && !IsElement;
 
     /// <summary>After a cast to a derived type, the condition that the value has that type; otherwise null.</summary>
     public Condition? CastTest { get; init; }
 
     /// <summary>The path for filters, sorts and indexes, without percent-encoding.</summary>
-    public string Path => string.Join('.', Names.Select(EscapeForPath));
+    public string Path => IsId ? ".id" : string.Join('.', Names.Select(EscapeForPath));
+
+    /// <summary>The path in C#, such as <c>Maker.Country</c>; null unless it leads from the document through properties only.</summary>
+    public string? CSharpPath => (Parent, Property?.AttributeProvider) switch
+    {
+        ({ IsDocument: true }, MemberInfo declared) => declared.Name,
+        ({ CSharpPath: { } outer }, MemberInfo declared) => $"{outer}.{declared.Name}",
+        _ => null,
+    };
 
     /// <summary>The JSON Pointer (RFC 6901).</summary>
     public string Pointer => string.Concat(Names.Select(name => $"/{EscapeForPointer(name)}"));
@@ -49,11 +70,11 @@ internal sealed partial record StoredMember
     /// <summary>The condition that the field is stored under <see cref="OtherName"/>.</summary>
     public Condition IsRespelled => OtherName is null ? Condition.False : FieldTest.Exists(Parent!.PathOf(OtherName));
 
-    /// <summary>The condition that the field's object is stored, but not the field in either spelling.</summary>
+    /// <summary>The condition that the field's object is stored, but not the field.</summary>
     public Condition IsMissing => Condition.And(
         Parent!.Names is [] ? Condition.True : FieldTest.HasType(Parent.Path, "object"),
         Condition.Not(FieldTest.Exists(Path)),
-        Condition.Not(IsRespelled));
+        ExcludesOtherForms ? Condition.Not(IsRespelled) : Condition.True);
 
     /// <summary>The condition that the field is null. The cluster's test alone also holds for an array that contains a null.</summary>
     public Condition IsNull => Condition.And(FieldTest.HasType(Path, "null"), Condition.Not(FieldTest.HasType(Path, "array")));
@@ -74,6 +95,7 @@ internal sealed partial record StoredMember
         NumberHandling = NumberHandling,
         IsElement = true,
         IsInUniqueIndex = IsInUniqueIndex,
+        ExcludesOtherForms = ExcludesOtherForms,
     };
 
     /// <summary>Returns one element of this array, or an entry of this dictionary.</summary>

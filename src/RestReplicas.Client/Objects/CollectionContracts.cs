@@ -52,13 +52,12 @@ internal static class CollectionContracts
     /// <summary>Returns null unless a program's collection has state beside its elements.</summary>
     public static string? FindStateFault(Type type)
     {
-        var fields = new FieldUse(type);
         var properties = Declarations.PropertiesOf(type).Where(property =>
             property.GetMethod is { IsPublic: true } getter
             && getter.GetParameters() is []
             && !TypeNames.IsOfDotNet(property.DeclaringType!)
             && !OfInterfaces.Contains(property.Name)
-            && (property.CanWrite || Declarations.IsGenerated(getter) || ShowsOwnValue(property)));
+            && (property.CanWrite || Declarations.IsAutomatic(property) || ShowsOwnValue(property)));
         var held = properties.Concat<MemberInfo>(Declarations.FieldsOf(type).Where(field => field.IsPublic))
             .FirstOrDefault(member => !TypeNames.IsOfDotNet(member.DeclaringType!) && !member.IsDefined(typeof(JsonIgnoreAttribute)));
         return held is null
@@ -66,7 +65,7 @@ internal static class CollectionContracts
             : $"{TypeNames.Of(type)} is stored as its elements, without {held.Name}. Use a class that has the elements in a property. "
                 + "If the value need not be kept, add [JsonIgnore].";
 
-        bool ShowsOwnValue(PropertyInfo property) => fields.ShownBy(property) is { } field
+        static bool ShowsOwnValue(PropertyInfo property) => Declarations.FieldOf(property) is { } field
             && !TypeNames.IsOfDotNet(field.DeclaringType!)
             && !Declarations.IsCollection(field.FieldType);
     }

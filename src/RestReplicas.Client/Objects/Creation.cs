@@ -50,7 +50,7 @@ internal static class Creation
         // A first name ends the search for "$id". For an abstract base type, a missing discriminator is a fault of the data.
         var beginning = contract switch
         {
-            { Kind: JsonTypeInfoKind.None } or { Kind: JsonTypeInfoKind.Object, CreateObject: not null } => null,
+            { Kind: JsonTypeInfoKind.None or JsonTypeInfoKind.Union } or { Kind: JsonTypeInfoKind.Object, CreateObject: not null } => null,
             { Kind: JsonTypeInfoKind.Enumerable } => "[]",
             { Kind: JsonTypeInfoKind.Dictionary } => "{}",
             { PolymorphismOptions: not null, Type.IsAbstract: true } => null,

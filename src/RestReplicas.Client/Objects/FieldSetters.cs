@@ -25,7 +25,7 @@ internal static class FieldSetters
 
     /// <summary>A generated context has the same limits in every program, so that a test shows what a native program will do.</summary>
     public static bool AreAvailableFor(JsonTypeInfo contract) =>
-        Instruction.AreAvailable && contract.OriginatingResolver is DefaultJsonTypeInfoResolver;
+        Declarations.AreFieldsVisible && contract.OriginatingResolver is DefaultJsonTypeInfoResolver;
 
     public static bool IsMutableCollection(Type type) => type.IsGenericType && Mutable.Contains(type.GetGenericTypeDefinition());
 

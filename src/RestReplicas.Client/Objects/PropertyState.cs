@@ -39,8 +39,19 @@ internal sealed record PropertyState(JsonPropertyInfo Property, MemberInfo? Decl
     /// <summary>The name in C#, with that of the declaring type: <c>Order.Lines</c>.</summary>
     public string FullName => $"{TypeNames.Of(Declaration?.DeclaringType ?? Property.DeclaringType)}.{Declaration?.Name ?? Property.Name}";
 
-    /// <summary>The condition of the property's own <c>[JsonIgnore]</c>; null if it has none.</summary>
-    public JsonIgnoreCondition? IgnoreCondition => Declaration?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition;
+    /// <summary>The field whose value a hand-written getter must return, because reading fills that field; otherwise null.</summary>
+    public FieldInfo? ShownField { get; init; }
+
+    /// <summary>Whether a computed getter has a field of its name, which may be a cache, or hold a value that would be lost.</summary>
+    public bool MayHoldValue { get; init; }
+
+    /// <summary>The condition of the property's own <c>[JsonIgnore]</c>, or else of that on its contract's type.</summary>
+    public JsonIgnoreCondition? IgnoreCondition =>
+        Declaration?.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition
+        ?? Owner?.GetCustomAttribute<JsonIgnoreAttribute>(inherit: false)?.Condition;
+
+    /// <summary>The type of the contract, which may derive from the one that declares the property.</summary>
+    public Type? Owner { get; init; }
 
     public static PropertyState Of(JsonPropertyInfo property) => new(property, Declarations.Of(property));
 
@@ -49,6 +60,7 @@ internal sealed record PropertyState(JsonPropertyInfo Property, MemberInfo? Decl
     {
         Role = PropertyRole.Unreadable,
         Setter = null,
+        ShownField = null,
         Fault = TypeNames.IsOfDotNet(Property.DeclaringType)
             ? TypeNames.AdviseConverter(Property.DeclaringType)
             : $"{FullName} {reason} If the value need not be kept, add [JsonIgnore], or put \"{FullName}\" into the option "

@@ -18,7 +18,9 @@ internal sealed class StateResolver : IJsonTypeInfoResolver
         Discarded = new HashSet<string>(store.DiscardedProperties);
         RefusesWrites = store.PreserveStoredValues;
         RefusesReads = store.PreserveStoredValues || store.ThrowOnDroppedValues;
-        Reading = new(source) { TypeInfoResolver = this };
+        
+        // A merge patch, or another program, may put a discriminator after other fields.
+        Reading = new(source) { TypeInfoResolver = this, AllowOutOfOrderMetadataProperties = true };
         Writing = new(source) { TypeInfoResolver = new WriteResolver(this), IncludeFields = source.IncludeFields || RefusesWrites };
         Reading.MakeReadOnly();
         Writing.MakeReadOnly();
@@ -46,6 +48,11 @@ internal sealed class StateResolver : IJsonTypeInfoResolver
 
     public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options) => Resolve(type, options, PrepareReads);
 
+    /// <summary>Whether the type's contract only passes a value on, as that of a nullable struct or of an F# option does.</summary>
+    private static bool IsWrapper(Type type) =>
+        Nullable.GetUnderlyingType(type) is not null
+        || type is { Namespace: "Microsoft.FSharp.Core", Name: "FSharpOption`1" or "FSharpValueOption`1" };
+
     private JsonTypeInfo? Resolve(Type type, JsonSerializerOptions options, Action<JsonTypeInfo, TypeState, bool> prepare)
     {
         if (Source.TypeInfoResolver!.GetTypeInfo(type, options) is not { } original)
@@ -55,8 +62,7 @@ internal sealed class StateResolver : IJsonTypeInfoResolver
 
         var contract = CollectionContracts.Replace(original) ?? original;
 
-        // The contract of a nullable struct only passes its value on.
-        if (contract.Kind != JsonTypeInfoKind.None && Nullable.GetUnderlyingType(type) is null)
+        if (contract.Kind is not (JsonTypeInfoKind.None or JsonTypeInfoKind.Union) && !IsWrapper(type))
         {
             prepare(contract, new TypeState(contract, this), contract != original);
         }
@@ -108,7 +114,15 @@ internal sealed class StateResolver : IJsonTypeInfoResolver
 
     private sealed class WriteResolver(StateResolver rules) : IJsonTypeInfoResolver
     {
-        public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options) =>
-            rules.Resolve(type, options, (contract, state, isReplaced) => new WriteChecks(contract, rules).Add(state, isReplaced));
+        public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
+        {
+            var contract = rules.Resolve(type, options, (each, state, isReplaced) => new WriteChecks(each, rules).Add(state, isReplaced));
+            if (contract is { Kind: JsonTypeInfoKind.Union } && !IsWrapper(type) && rules.RefusesWrites)
+            {
+                Unions.AddCheck(contract, rules.Reading);
+            }
+
+            return contract;
+        }
     }
 }

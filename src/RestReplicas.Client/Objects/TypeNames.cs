@@ -7,7 +7,7 @@ internal static class TypeNames
     public static string Of(Type type) => type.Name.Split('`')[0];
 
     /// <summary>Whether the program cannot change the type.</summary>
-    public static bool IsOfDotNet(Type type) => type.Namespace?.Split('.') is ["System", ..];
+    public static bool IsOfDotNet(Type type) => type.Namespace?.Split('.') is ["System", ..] or ["Microsoft", "FSharp", ..];
 
     public static string AdviseConverter(Type type) =>
         $"The serializer cannot read {Of(type)} back. Use another type, such as a string or a list, or add a JsonConverter for it.";

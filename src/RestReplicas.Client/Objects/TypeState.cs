@@ -4,7 +4,7 @@ using RestReplicas.Client.Members;
 
 namespace RestReplicas.Client.Objects;
 
-/// <summary>Decides for each property of a type whether it holds a value, and how that value is read back.</summary>
+/// <summary>Decides by declarations whether each property of a type holds a value, and how that value is read back.</summary>
 internal sealed class TypeState
 {
     private const string NeedsSetter =
@@ -13,54 +13,83 @@ internal sealed class TypeState
     private const string MayBeView =
         "may be a view of another collection, which reading would not fill. Write a view with =>, as in Lines => _lines.AsReadOnly().";
 
+    private const string NeedsMark =
+        "has a hand-written getter, and a native program cannot see its fields. If it is computed, add "
+        + "[JsonIgnore(Condition = JsonIgnoreCondition.WhenReading)]. If it holds a value, give it a constructor parameter or a setter.";
+
     private readonly JsonTypeInfo _contract;
     private readonly StateResolver _rules;
-    private readonly FieldUse _fields;
 
-    /// <summary>The fields that a property shows as they are. Another property that shows one is computed.</summary>
-    private readonly HashSet<FieldInfo> _shown = [];
-
-    /// <summary>The fields that reading restores, or that the program leaves out on purpose.</summary>
-    private readonly HashSet<FieldInfo> _accounted = [];
-
-    private readonly List<MethodInfo> _readGetters = [];
+    /// <summary>The private fields that may hold a value which no property stores.</summary>
+    private readonly List<FieldInfo> _unstored;
 
     public TypeState(JsonTypeInfo contract, StateResolver rules)
     {
         _contract = contract;
         _rules = rules;
-        _fields = new(contract.Type);
-        var all = contract.Properties.Select(PropertyState.Of).ToList();
-        var decided = all.ToDictionary(state => state.Property, DecideByDeclaration);
-        var getters = all.Where(state => decided[state.Property] is null).OrderByDescending(IsFirstChoice).ToList();
-        foreach (var state in decided.Values.OfType<PropertyState>())
-        {
-            Account(state);
-        }
-
-        // Find all holders of fields first, because any other getter may be computed from them.
-        getters.ForEach(state => decided[state.Property] = DecideAsHolder(state));
-        Properties = all.ConvertAll(state => CheckView(decided[state.Property] ?? DecideAsComputed(state)));
+        var all = contract.Properties.Select(property => PropertyState.Of(property) with { Owner = contract.Type }).ToList();
+        Hidden = contract.Kind == JsonTypeInfoKind.Object ? FindHidden(all) : [];
+        _unstored = FindUnstored([.. all.Select(state => state.Declaration).OfType<MemberInfo>(), .. Hidden]);
+        Properties = all.ConvertAll(state => CheckView(DecideByDeclaration(state) ?? DecideGetter(state)));
     }
 
     public IReadOnlyList<PropertyState> Properties { get; }
+
+    /// <summary>The public properties and fields of base types that the serializer leaves out, because others hide them.</summary>
+    public IReadOnlyList<MemberInfo> Hidden { get; }
 
     /// <summary>Whether the type has state, but no property that holds it. Those of a string builder hold only its sizes.</summary>
     public bool HasOnlyPrivateState =>
         _contract.Kind == JsonTypeInfoKind.Object
         && (!Properties.Any(state => state.Role == PropertyRole.Read) || _contract.Type == typeof(StringBuilder))
-        && (_fields.All.Any(IsUnaccounted) || (!Instruction.AreAvailable && _contract.Type.IsValueType && Properties.Count > 0));
+        && (_unstored is not [] || (!Declarations.AreFieldsVisible && _contract.Type.IsValueType && Properties.Count > 0));
 
     private bool CanAssign => FieldSetters.AreAvailableFor(_contract);
 
     private static bool IsIncluded(PropertyState state) => state.Declaration!.IsDefined(typeof(JsonIncludeAttribute));
 
-    private bool IsUnaccounted(FieldInfo field) => !_accounted.Contains(field) && _fields.MayHoldState(field, getter: null);
+    private static FieldInfo? FieldOf(MemberInfo member) => member as FieldInfo ?? Declarations.FieldOf((PropertyInfo)member);
 
-    private bool IsFirstChoice(PropertyState state) =>
-        IsIncluded(state) || (ShownBy(state) is { } field && Declarations.IsNamedAfter(field, state.Declaration!));
+    private static bool HoldsNoState(FieldInfo field) =>
+        field.FieldType == typeof(Lock) || field.FieldType.IsAssignableTo(typeof(Delegate)) || Declarations.IsIgnored(field);
 
-    /// <summary>Returns null for a getter whose code must decide.</summary>
+    /// <summary>Whether a hand-written getter is read into the field that is named after it.</summary>
+    private static bool IsReadInto(FieldInfo field, PropertyInfo property, bool isIncluded)
+    {
+        if (isIncluded || (Declarations.IsCollection(field.FieldType) && Declarations.IsCollection(property.PropertyType)))
+        {
+            return FieldSetters.Accepts(field.FieldType, property.PropertyType);
+        }
+
+        var annotations = new NullabilityInfoContext();
+        NullabilityState[] states = [annotations.Create(field).ReadState, annotations.Create(property).ReadState];
+        var isAsNullable = states[0] == states[1] || states.Contains(NullabilityState.Unknown) || Declarations.IsGenerated(field);
+        return field.FieldType == property.PropertyType && isAsNullable;
+    }
+
+    private List<MemberInfo> FindHidden(List<PropertyState> all)
+    {
+        var properties = Declarations.PropertiesOf(_contract.Type).Where(property => property.GetMethod is { IsPublic: true });
+        var members = properties.Concat<MemberInfo>(Declarations.FieldsOf(_contract.Type).Where(field => field.IsPublic));
+        return [.. members.Where(member => !Declarations.IsIgnored(member) && FieldOf(member) is not null && IsHidden(member))];
+
+        bool IsHidden(MemberInfo member) =>
+            all.Select(state => state.Declaration).Where(other => other?.Name == member.Name).ToList() is [_, ..] namesakes
+            && !namesakes.Exists(other => Members.Properties.IdentityOf(other!) == Members.Properties.IdentityOf(member));
+    }
+
+    /// <param name="members">The properties and fields whose values are stored, or left out on purpose.</param>
+    private List<FieldInfo> FindUnstored(List<MemberInfo> members)
+    {
+        // An override's base has a field, too.
+        var properties = Declarations.PropertiesOf(_contract.Type).Where(property =>
+            Declarations.IsIgnored(property) || members.Exists(member => member.Name == property.Name));
+        var named = members.Concat(properties).Select(FieldOf).OfType<FieldInfo>().ToList();
+        var fields = Declarations.FieldsOf(_contract.Type).Where(field => !field.IsPublic && !HoldsNoState(field));
+        return [.. fields.Where(field => !named.Exists(field.HasSameMetadataDefinitionAs))];
+    }
+
+    /// <summary>Returns null for a getter without a setter, which may have a field.</summary>
     private PropertyState? DecideByDeclaration(PropertyState state)
     {
         var (property, declared) = state;
@@ -88,12 +117,12 @@ internal sealed class TypeState
         return declared switch
         {
             // The serializer adds the entries to the getter's dictionary, but only if there is a setter.
-            PropertyInfo { GetMethod: { } getter } when property.IsExtensionData && Declarations.IsGenerated(getter) && !CanAssign =>
+            PropertyInfo getter when property.IsExtensionData && Declarations.IsAutomatic(getter) && !CanAssign =>
                 state with { Role = PropertyRole.Read, Setter = (_, _) => throw new JsonException($"{state.FullName} is null.") },
             FieldInfo field => Assign(state, field.SetValue),
             PropertyInfo { SetMethod: { } setter } =>
                 Assign(state, (owner, value) => setter.Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null)),
-            PropertyInfo { GetMethod: { } getter } when Declarations.IsGenerated(getter) && !CanAssign => state.Refuse(NeedsSetter),
+            PropertyInfo getter when Declarations.IsAutomatic(getter) && !CanAssign => state.Refuse(NeedsSetter),
             _ => null,
         };
     }
@@ -133,63 +162,36 @@ internal sealed class TypeState
     private PropertyState Assign(PropertyState state, Action<object, object?> setter) =>
         CanAssign ? state with { Role = PropertyRole.Read, Setter = setter } : state.Refuse(NeedsSetter);
 
-    private FieldInfo? ShownBy(PropertyState state) => state.Declaration switch
+    private PropertyState DecideGetter(PropertyState state)
     {
-        FieldInfo field => _fields.All.FirstOrDefault(field.HasSameMetadataDefinitionAs),
-        PropertyInfo { GetMethod: not null } property => _fields.ShownBy(property),
-        _ => null,
-    };
-
-    private void Account(PropertyState state)
-    {
-        if (ShownBy(state) is { } field)
+        if (!Declarations.AreFieldsVisible)
         {
-            _accounted.Add(field);
-            if (state.Role != PropertyRole.Ignored || Declarations.IsGenerated(field) || field.IsPublic)
-            {
-                _shown.Add(field);
-            }
+            return state.Refuse(NeedsMark);
         }
 
-        if (state is { Role: PropertyRole.Read, Declaration: PropertyInfo { GetMethod: { } getter } property })
-        {
-            // A setter that changes a part of a field, such as one flag, does not restore the other parts.
-            _accounted.UnionWith(_fields.UsedBy(property).Where(field => !_fields.IsChangedInPartBy(property, field)));
-            _readGetters.Add(getter);
-        }
-    }
-
-    /// <summary>Returns null unless the getter has a field of its own, into which its value can be read.</summary>
-    private PropertyState? DecideAsHolder(PropertyState state)
-    {
         var property = (PropertyInfo)state.Declaration!;
-        var named = IsIncluded(state) ? _fields.UsedBy(property).FirstOrDefault(field => Declarations.IsNamedAfter(field, property)) : null;
-        if ((ShownBy(state) ?? named) is not { } field
-            || !FieldSetters.Accepts(field.FieldType, property.PropertyType)
-            || !_shown.Add(field))
+        var isAutomatic = Declarations.IsAutomatic(property);
+        var field = Declarations.FieldOf(property) is { } named && !HoldsNoState(named) ? named : null;
+        if (isAutomatic && Declarations.BackingFieldOf(property) is { } backing)
         {
-            return null;
+            return Assign(state, FieldSetters.Of(backing, property.PropertyType));
         }
 
-        _accounted.Add(field);
-        return Assign(state, FieldSetters.Of(field, property.PropertyType));
-    }
-
-    private PropertyState DecideAsComputed(PropertyState state)
-    {
-        var property = (PropertyInfo)state.Declaration!;
-        if (!Instruction.AreAvailable && (Declarations.IsCollection(property.PropertyType) || IsIncluded(state)))
+        if (field is not null && IsReadInto(field, property, IsIncluded(state)))
         {
-            return state.Refuse(NeedsSetter);
+            return Assign(state with { ShownField = field }, FieldSetters.Of(field, property.PropertyType));
         }
 
-        var used = _fields.UsedBy(property, without: _readGetters);
-        var hidden = used.FirstOrDefault(field => !_accounted.Contains(field) && _fields.MayHoldState(field, property));
-        return hidden is null
-            ? state with { Role = PropertyRole.Computed }
-            : state.Refuse(
-                $"depends on the private '{hidden.Name.Split(['<', '>'], StringSplitOptions.RemoveEmptyEntries)[0]}', which is not stored. "
-                + "Give that value a public property, or give this property a private setter that restores it.");
+        if (_unstored is not [var unstored, ..])
+        {
+            return state with { Role = PropertyRole.Computed, MayHoldValue = field is not null };
+        }
+
+        var name = Declarations.SourceNameOf(unstored);
+        var mark = unstored.Name.EndsWith(">P", StringComparison.Ordinal) ? $"copy '{name}' to a field with" : $"mark '{name}' with";
+        return state.Refuse(
+            $"may depend on the private '{name}', which is not stored. If '{name}' need not come back, {mark} [JsonIgnore]. "
+            + "Otherwise name that field after its public property, or give this property a private setter that restores it.");
     }
 
     /// <summary>Assigning a view would detach it from the collection that the type changes.</summary>
@@ -197,15 +199,15 @@ internal sealed class TypeState
     {
         if (state is not { Setter: not null, Declaration: PropertyInfo { CanWrite: false } property }
             || !Declarations.IsCollection(property.PropertyType)
-            || ShownBy(state) is not { } field)
+            || Declarations.FieldOf(property) is not { } field
+            || FieldSetters.IsMutableCollection(field.FieldType))
         {
             return state;
         }
 
         var items = StoredMember.ItemTypeOf(property.PropertyType);
-        var mayShowOther = _fields.All.Any(other =>
-            !_accounted.Contains(other) && Declarations.IsCollection(other.FieldType) && StoredMember.ItemTypeOf(other.FieldType) == items);
-        var isView = _fields.IsMadeOfCollection(field) || (mayShowOther && !FieldSetters.IsMutableCollection(field.FieldType));
-        return isView ? state.Refuse(MayBeView) : state;
+        var mayShowOther = _unstored.Exists(other =>
+            Declarations.IsCollection(other.FieldType) && StoredMember.ItemTypeOf(other.FieldType) == items);
+        return mayShowOther ? state.Refuse(MayBeView) : state;
     }
 }

@@ -13,6 +13,9 @@ internal sealed class WriteChecks(JsonTypeInfo contract, StateResolver rules)
     /// <summary>The result for each type that the values have had; null if they come back.</summary>
     private readonly ConcurrentDictionary<Type, string?> _faults = [];
 
+    public static NotSupportedException Refusal(string fault) =>
+        new($"Nothing was written, because a value would not come back as it is. {fault}");
+
     /// <param name="isReplaced">Whether the contract is one of <see cref="CollectionContracts"/>.</param>
     public void Add(TypeState state, bool isReplaced)
     {
@@ -32,11 +35,11 @@ internal sealed class WriteChecks(JsonTypeInfo contract, StateResolver rules)
         if (rules.RefusesWrites)
         {
             RequireDiscriminators();
-            AddCallback(() => FindOwnFault(state, isReplaced));
+            AddCallback(() => FindOwnFault(state, isReplaced), new ValueChecks(contract.Type, state, rules.Reading));
         }
     }
 
-    private void AddCallback(Func<string?> findOwnFault)
+    private void AddCallback(Func<string?> findOwnFault, ValueChecks values)
     {
         var ownFault = new Lazy<string?>(findOwnFault);
         var callback = contract.OnSerializing;
@@ -45,10 +48,14 @@ internal sealed class WriteChecks(JsonTypeInfo contract, StateResolver rules)
             var actual = value.GetType();
             if (((actual == contract.Type ? null : _faults.GetOrAdd(actual, FindDerivedFault)) ?? ownFault.Value) is { } fault)
             {
-                throw new NotSupportedException($"Nothing was written, because a value would not come back as it is. {fault}");
+                throw Refusal(fault);
             }
 
             callback?.Invoke(value);
+            if (values.FindFault(value) is { } ofValue)
+            {
+                throw Refusal(ofValue);
+            }
         };
     }
 

@@ -49,16 +49,24 @@ internal sealed record DatePart(StoredMember Time, string Name)
         _ => null,
     };
 
+    /// <summary>No range has the same month of all years. A condition on the year beside this one can use an index.</summary>
+    public Condition InMonths(Func<object, bool> includes)
+    {
+        var months = Enumerable.Range(1, 12).Where(month => includes(month)).Select(month => $"{month:D2}").ToList();
+        var stored = months is [] ? Condition.False : Patterns.Test(Time.Path, $"^[0-9]{{4}}-({string.Join('|', months)})-");
+        return new ValueTest(stored, other => Of(other) is { } month && includes(month)).On(Time);
+    }
+
     public Condition Range(Expression source, Relation relation, object? value)
     {
-        if (Name == "Month")
-        {
-            throw Unsupported.Because(source, "Compare the time with the first day of the month, and with that of the next month.");
-        }
-
         if (value is null)
         {
             return Condition.False;
+        }
+
+        if (Name == "Month")
+        {
+            return InMonths(month => relation.Holds(Comparisons.Compare(month, value)));
         }
 
         object nearest = value is DateTime time ? time.Date : Math.Clamp((int)value, 1, DateTime.MaxValue.Year);

@@ -33,7 +33,13 @@ internal sealed partial class PredicateTranslator
 
     private Condition IsOneOf(Expression source, Expression stored, IEnumerable<object?> values)
     {
-        if (FindCountedArray(stored) is null && DatePart.Find(stored, members) is null)
+        var part = DatePart.Find(stored, members);
+        if (part?.Name == "Month")
+        {
+            return part.InMonths(values.ToHashSet().Contains);
+        }
+
+        if (FindCountedArray(stored) is null && part is null)
         {
             return Comparisons.Equal(source, members.Find(stored), values);
         }

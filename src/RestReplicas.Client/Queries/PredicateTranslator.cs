@@ -1,6 +1,8 @@
 using System.Linq.Expressions;
+using System.Text.Json.Serialization.Metadata;
 using RestReplicas.Client.Filters;
 using RestReplicas.Client.Members;
+using RestReplicas.Client.Objects;
 using static RestReplicas.Client.Filters.Condition;
 
 namespace RestReplicas.Client.Queries;
@@ -69,6 +71,11 @@ internal sealed partial class PredicateTranslator(MemberFinder members)
         if (test.TypeOperand.IsAssignableFrom(member.Type) && member.CastTest is null)
         {
             return member.IsDocument ? True : Not(IsNull(test.Expression));
+        }
+
+        if (member is { IsUnionValue: true, Kind: JsonTypeInfoKind.Union })
+        {
+            return new ValueTest(Unions.Test(member, test.TypeOperand, test), test.TypeOperand.IsInstanceOfType).On(member);
         }
 
         var subtypes = Subtypes.Of(member.Contract?.PolymorphismOptions, test.TypeOperand)

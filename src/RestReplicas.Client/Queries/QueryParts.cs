@@ -34,21 +34,29 @@ internal sealed record QueryParts(StoredMember Document)
     /// <inheritdoc cref="QueryWriter.Ambiguity"/>
     public string? Ambiguity { get; private init; }
 
-    /// <summary>Like <see cref="Filter"/>, and also right for values that are stored under another name or in another form.</summary>
-    public Condition FilterOfAllForms => OtherForms.Select(Needed) ?? FilterOfOwnForms;
+    /// <summary>The paths of the only fields that the program reads; empty for all.</summary>
+    public IReadOnlyList<string> Selected { get; init; } = [];
+
+    /// <summary>The members that totals group by or add up.</summary>
+    public IReadOnlyList<UsedField> Aggregated { get; init; } = [];
+
+    /// <summary>The <see cref="Filter"/> as it is sent.</summary>
+    public Condition SentFilter => Matches.Certain(Needed);
 
     /// <summary>All filters; empty if all documents match.</summary>
-    public RequestQuery Filters => new RequestQuery(Given).Where(FilterOfAllForms);
+    public RequestQuery Filters => new RequestQuery(Given).Where(SentFilter);
 
-    /// <summary>All filters, without the alternatives for other forms, which the cluster's guard could not judge.</summary>
-    public RequestQuery FiltersOfChange => new RequestQuery(Given).Where(FilterOfOwnForms);
+    /// <summary>The fields that no document may have in another form. None if <see cref="Doubts"/> cover them.</summary>
+    public IEnumerable<UsedField> UsedFields => RefusesOtherForms
+        ? []
+        : UsedField.In(Predicate, lists: []).Concat(Order.Select(key => new UsedField(key.Member, Lists: []))).Concat(Aggregated);
 
     /// <summary>The searches that must find nothing, or else the query would give a wrong result. Each has its error.</summary>
     public IEnumerable<(QueryParts Documents, string Error)> Doubts
     {
         get
         {
-            var predicate = RefusesOtherForms || OtherForms.AreTooMany(Needed) ? OtherForms.Refuse(Predicate) : Predicate;
+            var predicate = RefusesOtherForms ? OtherForms.Refuse(Predicate) : Predicate;
             var ofFilters = Matches.FindErrors(predicate).DistinctBy(each => WhereJson.Write(Matches.WithErrors(each)))
                 .Select(each => (WithPredicate(Matches.WithErrors(Condition.And(each, predicate))), each.Error!));
             var amongMatches = Order.Select(key => key.Misplaced).Concat(MatchesInDoubt).Where(each => !each.Documents.IsFalse);
@@ -68,9 +76,15 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>Null if the query has no order.</summary>
     public QueryParameter? Sort => Order is [] ? null : QueryParameter.OfPaths("sort", [.. Order.Select(key => key.SignedPath)]);
 
-    private Condition Needed => SentPredicate.WithoutNeedlessNullChecks(Predicate);
+    /// <summary>The parameter that selects or omits fields; null for whole documents.</summary>
+    public QueryParameter? Shape => (Selected, Omitted) switch
+    {
+        ([_, ..], _) => QueryParameter.OfPaths("fields", Selected),
+        (_, [_, ..]) => QueryParameter.OfPaths(".omit", Omitted),
+        _ => null,
+    };
 
-    private Condition FilterOfOwnForms => Matches.Certain(SentPredicate.WithQuotedNumbers(Needed));
+    private Condition Needed => SentPredicate.WithoutNeedlessNullChecks(Predicate);
 
     private bool RefusesOtherForms { get; init; }
 
@@ -126,7 +140,7 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>Returns a query that has a doubt about each match among these documents.</summary>
     public QueryParts WithDoubt(Undecided documents) => this with { MatchesInDoubt = [.. MatchesInDoubt, documents] };
 
-    /// <summary>Returns a query that has the doubts of <see cref="FiltersOfChange"/>.</summary>
+    /// <summary>Returns a query that has the doubts of a bulk change.</summary>
     public QueryParts ForBulkChange(Undecided untyped) => WithDoubt(untyped).InOwnFormsOnly();
 
     /// <summary>Returns a query for which a match in another form is a doubt.</summary>
@@ -167,7 +181,7 @@ internal sealed record QueryParts(StoredMember Document)
         if (!member.IsOrdered)
         {
             throw Unsupported.Because(
-                key, $"{Comparisons.IsNotOrdered} To sort by the stored JSON, call ListAsync(\"sort={member.Path}\").");
+                key, $"{Comparisons.IsNotOrdered} To sort by the stored JSON, call ListAsync($\"sort={member.Path}\").");
         }
 
         // Missing members come first, which is wrong if there can be negative numbers.
@@ -176,12 +190,25 @@ internal sealed record QueryParts(StoredMember Document)
             throw Unsupported.Because(key, $"The property is not stored when it is 0. {Unsupported.WriteAlways}");
         }
 
-        return new(member.Path, isDescending, OtherForms.MisplacedBy(member));
+        return new(member, isDescending);
     }
 
-    /// <param name="Misplaced">The documents that the cluster would sort by another value than the one that is read.</param>
-    private sealed record SortKey(string Path, bool IsDescending, Undecided Misplaced)
+    private sealed record SortKey(StoredMember Member, bool IsDescending)
     {
+        public string Path => Member.Path;
+
         public string SignedPath => IsDescending ? $"-{Path}" : Path;
+
+        /// <summary>
+        /// The documents that the cluster would sort by another value than the one that is read. A missing field sorts first, which is
+        /// right for null, and for a default that the serializer leaves out.
+        /// </summary>
+        public Undecided Misplaced { get; } = new(
+            Condition.And(Condition.Not(FieldTest.Exists(Member.Path)), Condition.Or(LackingValue(Member))), // an index serves the first
+            $"lacks '{Member.Path}', so the cluster cannot sort it by the value that is read. {OtherForms.WriteAgain}");
+
+        private static IEnumerable<Condition> LackingValue(StoredMember member) => Absence.AllOf(member)
+            .Where(absence => !absence.IsKnown || (absence.HasValue && !member.Omits(absence.Value)))
+            .Select(absence => absence.Documents);
     }
 }

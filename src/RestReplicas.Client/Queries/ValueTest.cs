@@ -27,15 +27,19 @@ internal sealed record ValueTest(Condition Stored, Func<object?, bool> Holds)
         var passes = Or(Absence.AllOf(member).Select(IfMissing).Prepend(Stored));
         var hasTypes = And(member.Fields.Select(field => field.Parent!.CastTest ?? True));
 
-        // Documents in another form are only never selected wrongly here. OtherForms decides them.
-        var undecided = Or(member.Fields.Select(field => field.IsRespelled).Append(Not(hasTypes)).Append(HasOtherForm(member)));
+        var undecided = member.ExcludesOtherForms
+            ? Or(member.Fields.Select(field => field.IsRespelled).Append(Not(hasTypes)).Append(HasOtherForm(member)))
+            : Or(Not(hasTypes), MayBeInfinite(member) ? FieldTest.HasType(member.Path, "string") : False);
         return new Comparison(member, this, Or(And(hasTypes, passes), new Undecided(undecided)));
     }
+
+    /// <summary>The serializer writes an infinity as a string, which no range selects.</summary>
+    private bool MayBeInfinite(StoredMember member) => Values is null && OtherForms.WritesNamedNumbers(member);
 
     /// <summary>Reading accepts <c>"7"</c> for 7, and a number for a named value, but the cluster tells them apart.</summary>
     private Condition HasOtherForm(StoredMember member) => member switch
     {
-        _ when Values is [null] => False,
+        _ when Values is [null] || member.IsUnionValue => False,
         { IsPlainNumber: true } => FieldTest.HasType(member.Path, "string"),
         { IsNumberAsText: true, HasOwnConverter: false } => FieldTest.HasType(member.Path, "number"),
         { HasFewValues: true } when member.AllValues.All(value => member.Write(value) is ['"', ..]) => UnsetEnum.HasOtherNumber(member),

@@ -20,6 +20,7 @@ internal sealed record StoredPart(string Name, JsonElement Json, StoredMember? M
         (JsonValueKind.Array, JsonTypeInfoKind.Enumerable) when ItemOf(member!) is var item =>
             json.EnumerateArray().Select((element, index) => new StoredPart($"{index}", element, item)),
         (JsonValueKind.Object, JsonTypeInfoKind.Enumerable) when json.TryGetProperty(Values, out var elements) => AllOf(elements, member),
+        (JsonValueKind.Object or JsonValueKind.Array, JsonTypeInfoKind.Union) => AllOf(json, Objects.Unions.CaseOf(json, member!)),
         _ => [],
     };
 

@@ -45,6 +45,12 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
     private static bool HaveSameType(JsonElement stored, JsonElement changed, StoredMember member) =>
         Subtypes.TypeOf(stored, member.Contract!) == Subtypes.TypeOf(changed, member.Contract!);
 
+    private static StoredMember? FindSharedCase(JsonElement stored, JsonElement changed, StoredMember union) =>
+        Unions.CaseOf(changed, union) is { } own && own.Type == Unions.CaseOf(stored, union)?.Type ? own : null;
+
+    /// <summary>Whether a missing field reads as null, so that a null is no value that the program has set.</summary>
+    private static bool IsNullIfMissing(string name, StoredObject owner) => Samples.IsInitially(value: null, owner.Contract, name);
+
     /// <summary>Returns the stored entries, also by the keys that this program writes for them, such as a GUID in small letters.</summary>
     private static Dictionary<string, JsonElement> EntriesOf(JsonElement stored, StoredMember dictionary)
     {
@@ -83,6 +89,9 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
                 break;
             case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array, JsonValueKind.Array):
                 WriteElements(stored, changed, member);
+                break;
+            case (JsonTypeInfoKind.Union, _, _) when FindSharedCase(stored, changed, member) is { } shared:
+                Write(stored, changed, shared);
                 break;
             case (JsonTypeInfoKind.None, _, _):
                 WriteValue(stored, changed, member);
@@ -140,7 +149,11 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
         foreach (var name in names.Union(known.Keys))
         {
             var (property, before) = known.GetValueOrDefault(name);
-            WriteProperty(name, before, fields.GetValueOrDefault(name), property, owner, stored);
+            var after = fields.GetValueOrDefault(name);
+            if (property is not null || after.ValueKind != JsonValueKind.Null || !IsNullIfMissing(name, owner))
+            {
+                WriteProperty(name, before, after, property, owner, stored);
+            }
         }
 
         foreach (var field in stored.EnumerateObject().Where(field => !field.Name.StartsWith('$') && IsKept(field)))

@@ -76,7 +76,8 @@ internal sealed class LegacyValues
         if (operation.Elements is not null)
         {
             AddContainer(target);
-            Refuse(operation.Undecided, $"has an element in '{target.Path}' with a null or an earlier form. Change it with UpdateAsync.");
+            const string Element = "with a null, an earlier form, or a sum that would not fit";
+            Refuse(operation.Undecided, $"has an element in '{target.Path}' {Element}. Change it with UpdateAsync.");
         }
 
         if (!operation.ReadsValue)
@@ -94,6 +95,12 @@ internal sealed class LegacyValues
         if (target.IsPlainNumber)
         {
             Refuse(FieldTest.HasType(target.Path, "string"), $"has the number '{target.Path}' as a string. {WriteAgain}");
+        }
+
+        if (operation.Operator == UpdateOperator.Inc && NumberLimits.Of(target.ValueType) is { } limits)
+        {
+            var exceeded = limits.AreExceeded(target, NumberLimits.Parse(operation.Operand));
+            Refuse(exceeded, $"would get a number in '{target.Path}' that does not fit {target.ValueType.Name}.");
         }
     }
 

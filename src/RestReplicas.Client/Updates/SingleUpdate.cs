@@ -96,7 +96,7 @@ internal sealed record SingleUpdate
     {
         Changes.Write(json, Upsert is null ? Legacy.Operators : Legacy.Operators.Append($"\"$initial\":{Upsert.Initial}"));
         json.WritePropertyName("where");
-        json.WriteRawValue(WhereJson.Write(Condition.And(Upsert?.Filter ?? Query.FilterOfAllForms, condition)), skipInputValidation: true);
+        json.WriteRawValue(WhereJson.Write(Condition.And(Upsert?.Filter ?? Query.SentFilter, condition)), skipInputValidation: true);
         if (Upsert is not null)
         {
             json.WriteBoolean("upsert", true);

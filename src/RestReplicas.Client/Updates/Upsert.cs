@@ -136,6 +136,14 @@ internal sealed class Upsert
         }
 
         initial ??= part.Own.ReadsValue ? part.Member.Write(part.Member.Default) : null;
+        if (part.Own.Operator == UpdateOperator.Inc && NumberLimits.Of(part.Member.ValueType) is { } limits
+            && !limits.Contain(NumberLimits.Parse(initial is null or "null" ? "0" : initial) + NumberLimits.Parse(part.Own.Operand)))
+        {
+            throw new NotSupportedException(
+                $"In a new document, '{part.Member.Path}' would not fit {part.Member.ValueType.Name}. Nothing was changed. "
+                + "Send this increment without upsert.");
+        }
+
         return initial is not null && NeedsSeed(part.Own, initial) ? initial : null;
     }
 

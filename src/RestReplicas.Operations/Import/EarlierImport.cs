@@ -37,7 +37,7 @@ internal sealed class EarlierImport(ReplicaCollection<ReadOnlyMemory<byte>> targ
     {
         try
         {
-            return await target.ListAsync("limit=1", ReadConsistency.Linearizable, stop).AnyAsync(stop);
+            return await target.ListAsync($"limit=1", ReadConsistency.Linearizable, stop).AnyAsync(stop);
         }
         catch (ReplicaStoreException refusal) when (refusal.StatusCode == HttpStatusCode.Forbidden)
         {

@@ -182,7 +182,7 @@ public sealed class BulkChangeCrashTests : ClusterTest
         var matches = collection.Where(item => item.Selected);
         if (change.Kind == BulkKind.Restore)
         {
-            return (await collection.UndoAsync(change.Deletion, "selected=true", key, Cancelled)).Restored;
+            return (await collection.UndoAsync(change.Deletion, $"selected=true", key, Cancelled)).Restored;
         }
 
         return change.Kind == BulkKind.Deletion

@@ -48,7 +48,7 @@ public sealed class CallTests
             ? $$"""{"items":[{{Both.Replace("MIN", "3", StringComparison.Ordinal)}},{"by":{"n":10},"count":1}],"next":null}"""
             : $$"""{"items":[{"by":{"n":null},"count":1},{{Both.Replace("MIN", "7", StringComparison.Ordinal)}}],"next":"x"}"""));
 
-        var groups = await nodes.Counters().SummarizeAsync("group=n", cancellationToken: Cancelled);
+        var groups = await nodes.Counters().SummarizeAsync($"group=n", cancellationToken: Cancelled);
 
         Assert.Equal(["null 1", "2 4", "10 1"], groups.Select(group => $"{group.By["n"].GetRawText()} {group.Count}"));
         Assert.Equal((1m, 3m, 7m, 2L), (groups[1].Sum["p"], groups[1].Min["p"], groups[1].Max["p"], groups[1].Skipped["p"]));
@@ -104,17 +104,17 @@ public sealed class CallTests
 
     [Theory]
     [InlineData(true, "")]
-    [InlineData(false, ",\"NAME\":\"one\"")] // to such a program, it is another member
+    [InlineData(false, ",\"Name\":\"one\"")] // to such a program, it is another member
     public async Task UpdateAsync_keeps_fields_that_the_document_type_does_not_declare(bool ignoresCase, string other)
     {
         var deep = new string('[', 100) + new string(']', 100);
-        var stored = $$"""{"$type":"circle","NAME":"one","radius":3,"since":{{deep}},"old":1}""";
+        var stored = $$"""{"$type":"circle","Name":"one","radius":3,"since":{{deep}},"old":1}""";
         var nodes = new ScriptedNodes(got => got.Method == "GET" ? Answer(HttpStatusCode.OK, stored) : Written());
         (nodes.Options.SerializerOptions.PropertyNameCaseInsensitive, nodes.Options.SerializerOptions.MaxDepth) = (ignoresCase, 128);
         var store = nodes.Store();
 
         await Update<Circle>(circle => circle with { Radius = 4 });
-        Assert.Equal(!ignoresCase, stored.Contains("NAME", StringComparison.Ordinal));
+        Assert.Equal(!ignoresCase, stored.Contains("Name", StringComparison.Ordinal));
         await Update<Rest>(rest => rest.Others!.Remove("old") ? rest : null!);
         await Update<Shape>(shape => (Circle)shape with { Name = "three" });
         await Update<Dictionary<string, JsonElement>>(members => members.Remove("radius") ? members : null!);

@@ -20,10 +20,10 @@ public sealed class DefaultConsistencyTests
         await counters.GetAsync("a", cancellationToken: Cancelled);
         await counters.GetManyAsync(["a"], cancellationToken: Cancelled);
         await counters.ListAsync(cancellationToken: Cancelled).ToListAsync(Cancelled);
-        await counters.Where(c => c.Count != 1).AnyAsync(Cancelled);
+        await counters.Where(c => c.Count != 1).AnyAsync(Cancelled); // and the search for other forms
         await counters.Query().CountAsync(Cancelled);
 
-        Assert.Equal(5, nodes.Received.Count(got => got.Target.Contains("consistency=linearizable", StringComparison.Ordinal)));
+        Assert.Equal(6, nodes.Received.Count(got => got.Target.Contains("consistency=linearizable", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class DefaultConsistencyTests
 
         await counters.GetAsync("a", ReadConsistency.Session, Cancelled);
         await counters.Query().WithConsistency(ReadConsistency.Local).ToListAsync(Cancelled);
-        await counters.ListAsync("maxStaleness=5", cancellationToken: Cancelled).ToListAsync(Cancelled);
+        await counters.ListAsync($"maxStaleness=5", cancellationToken: Cancelled).ToListAsync(Cancelled);
 
         Assert.Equal(
             ["/v1/counters/a", "/v1/counters?consistency=local", "/v1/counters?maxStaleness=5"], nodes.Received.Select(got => got.Target));

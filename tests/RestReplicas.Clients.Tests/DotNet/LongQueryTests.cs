@@ -89,7 +89,7 @@ public sealed class LongQueryTests
     public async Task A_timeout_in_a_query_string_is_sent_unchanged()
     {
         using var nodes = new Nodes((_, _) => TooShort());
-        var list = nodes.Counters().ListAsync("sort=count&timeout=5", cancellationToken: Cancelled);
+        var list = nodes.Counters().ListAsync($"sort=count&timeout=5", cancellationToken: Cancelled);
 
         await Assert.ThrowsAsync<ReplicaStoreException>(async () => await list.ToListAsync(Cancelled));
 
@@ -106,7 +106,7 @@ public sealed class LongQueryTests
             _ => Answer(HttpStatusCode.OK, """{"items":[{"by":{},"count":3}],"next":null}"""),
         }));
 
-        Assert.Equal(5, Assert.Single(await nodes.Counters().SummarizeAsync("", cancellationToken: Cancelled)).Count);
+        Assert.Equal(5, Assert.Single(await nodes.Counters().SummarizeAsync($"", cancellationToken: Cancelled)).Count);
 
         Assert.Equal([ShortTime, LongTime, ShortTime], nodes.Timeouts);
     }

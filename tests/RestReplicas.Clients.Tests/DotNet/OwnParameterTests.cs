@@ -16,6 +16,6 @@ public sealed class OwnParameterTests(KeyedNode node)
         var notes = caller.Store.Collection<JsonObject>($"notes-{Guid.NewGuid():N}");
         await notes.PutAsync("a", [], cancellationToken: Cancelled);
 
-        Assert.Single(await notes.ListAsync(parameter, cancellationToken: Cancelled).ToListAsync(Cancelled));
+        Assert.Single(await notes.ListAsync((ListQuery)parameter, cancellationToken: Cancelled).ToListAsync(Cancelled));
     }
 }

@@ -1,3 +1,4 @@
+using RestReplicas.Client;
 using static RestReplicas.Clients.Tests.DotNet.ScriptedNodes;
 
 namespace RestReplicas.Clients.Tests.DotNet;
@@ -14,7 +15,7 @@ public sealed class ReadAheadTests
     {
         using var nodes = new ScriptedNodes(request => Page(request.Number, isLast: request.Number == 2));
 
-        var documents = await nodes.Counters().ListAsync(query, cancellationToken: Cancelled).ToListAsync(Cancelled);
+        var documents = await nodes.Counters().ListAsync((ListQuery)query, cancellationToken: Cancelled).ToListAsync(Cancelled);
 
         Assert.Equal(["d1", "d2"], documents.Select(document => document.Id));
         Assert.Equal($"/v1/counters{second}", nodes.Received[1].Target);
@@ -62,7 +63,7 @@ public sealed class ReadAheadTests
         using var nodes = new ScriptedNodes(request => Page(request.Number, isLast: request.Number == 3));
         using var cancellation = new CancellationTokenSource();
         var counters = nodes.Counters();
-        var all = isTyped ? counters.Where("count[gte]=0") : counters.ListAsync(cancellationToken: Cancelled);
+        var all = isTyped ? counters.Where($"count[gte]=0") : counters.ListAsync(cancellationToken: Cancelled);
         await using var list = all.GetAsyncEnumerator(cancellation.Token);
         await list.MoveNextAsync();
         await list.MoveNextAsync();

@@ -114,7 +114,8 @@ public sealed class StoreTests(ServedCluster cluster) : IDisposable
         var then = ReadConsistency.AsOf(before);
         Assert.Equal(new("one", 1), (await counters.GetAsync("a", then, Cancelled))!.Value);
         Assert.Null(await counters.GetAsync("d", then, Cancelled));
-        Assert.Equal(["b", "a"], await counters.ListAsync("owner=one&sort=-count&limit=1", then, Cancelled).Select(counter => counter.Id).ToListAsync(Cancelled));
+        var sorted = counters.ListAsync($"owner=one&sort=-count&limit=1", then, Cancelled);
+        Assert.Equal(["b", "a"], await sorted.Select(counter => counter.Id).ToListAsync(Cancelled));
         Assert.Equal(["a"], await counters.PreviewRestoreAsync(before, $"owner={"one"}", cancellationToken: Cancelled).Select(counter => counter.Id).ToListAsync(Cancelled));
 
         var skipped = await counters.PreviewSkippedAsync(before, cancellationToken: Cancelled).SingleAsync(Cancelled);

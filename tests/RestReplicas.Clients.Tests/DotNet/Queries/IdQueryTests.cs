@@ -1,3 +1,5 @@
+using RestReplicas.Client;
+
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
 [Collection(OutsideClients.Name)]
@@ -14,7 +16,7 @@ public sealed class IdQueryTests(ServedCluster cluster) : OlderDocumentTest(clus
         Assert.Equal("3 1", await Ids(query.Where(a => a.Logins > 1).OrderByDescending(a => a.Logins)));
         Assert.Equal((3, 7), (await query.CountAsync(Cancelled), await query.SumAsync(a => a.Logins, Cancelled)));
         Assert.Equal("1", await Ids(accounts.WhereIdIn(["0", "1"]).WhereIdIn(["1", "2"])));
-        Assert.Equal("0 1 3", await Ids(accounts.ListAsync(query.ToString(), default, Cancelled)));
+        Assert.Equal("0 1 3", await Ids(accounts.ListAsync((ListQuery)query.ToString(), default, Cancelled)));
     }
 
     [Fact]

@@ -45,10 +45,10 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
         var separator = relation is "in" or "nin" ? "," : $"&v[{relation}]=";
         var padded = string.Join(separator, Others(150).Prepend(filter));
 
-        var expected = await Ids(all.ListAsync(filter, default, Cancelled));
+        var expected = await Ids(all.ListAsync((ListQuery)filter, default, Cancelled));
 
         Assert.NotEmpty(expected);
-        Assert.Equal(expected, await Ids(all.ListAsync(padded, default, Cancelled)));
+        Assert.Equal(expected, await Ids(all.ListAsync((ListQuery)padded, default, Cancelled)));
     }
 
     [Theory]
@@ -60,9 +60,9 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     {
         var all = await Given<JsonElement>(
             """{"tags":"a"}""", """{"tags":["a"]}""", """{"lines":{"sku":"a"}}""", """{"lines":[{"sku":"a"}]}""");
-        var query = all.Where(filter + "=" + string.Join(',', Others(2000).Prepend("a")));
+        var query = all.Where((ListQuery)(filter + "=" + string.Join(',', Others(2000).Prepend("a"))));
 
-        Assert.Equal([deleted, deleted], [await Ids(all.Where(filter + "=a,b")), await Ids(query)]);
+        Assert.Equal([deleted, deleted], [await Ids(all.Where((ListQuery)(filter + "=a,b"))), await Ids(query)]);
         Assert.Equal(deleted.Split(' ').Length, await Delete(query));
     }
 
@@ -70,7 +70,7 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     public async Task A_deletion_by_strings_is_judged_by_the_guard_of_the_cluster()
     {
         var all = await Given<JsonElement>("""{"status":"open"}""", """{"status":"void"}""");
-        var query = all.Where("status[ne]=Open");
+        var query = all.Where($"status[ne]=Open");
 
         var refusal = await Assert.ThrowsAsync<ReplicaStoreException>(() => query.DeleteAsync(cancellationToken: Cancelled));
 
@@ -83,7 +83,7 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
     {
         var all = await Given<JsonElement>("""{"o":{"n":1}}""", """{"o":{"n":null}}""", """{"o":{"n":2}}""", "{}");
 
-        Assert.Equal(2, await Delete(all.Where("o.n[in]=1,null," + string.Join(',', Others(2000)))));
+        Assert.Equal(2, await Delete(all.Where((ListQuery)("o.n[in]=1,null," + string.Join(',', Others(2000))))));
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class LongUrlTests(ServedCluster cluster) : OlderDocumentTest(clus
         var all = await Given<JsonElement>("""{"lines":[{"sku":["a"]}]}""", """{"lines":[{"sku":["b"]}]}""");
         string[] skus = ["a", .. Others(2000)];
 
-        Assert.Equal(1, await Delete(all.Where("lines[].sku[in]=b,c")));
+        Assert.Equal(1, await Delete(all.Where($"lines[].sku[in]=b,c")));
         Assert.Equal(1, await Delete(all.Where($"lines[].sku[in]={skus}")));
     }
 

@@ -5,9 +5,9 @@ namespace RestReplicas.Clients.Tests.DotNet.Queries;
 public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest(cluster)
 {
     [Fact]
-    public async Task A_field_is_missing_only_if_its_CSharp_spelling_is_missing_too()
+    public async Task A_missing_field_has_its_initial_value_and_a_stored_null_has_not()
     {
-        var accounts = await Given<Account>("{}", """{"plan":"pro"}""", """{"Plan":"pro"}""", """{"Plan":"free"}""", """{"plan":null}""");
+        var accounts = await Given<Account>("{}", """{"plan":"pro"}""", """{"plan":"pro"}""", """{"plan":"free"}""", """{"plan":null}""");
 
         Assert.Equal("0 3", await Ids(accounts.Where(a => a.Plan == "free")));
         Assert.Equal("4", await Ids(accounts.Where(a => a.Plan == null)));
@@ -29,7 +29,7 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
         var refusal = await Assert.ThrowsAsync<NotSupportedException>(() => Delete(old));
         Assert.True(refusal.Message.ContainsAll("'1'", "'createdAt'"), refusal.Message);
 
-        var lacking = accounts.Where("createdAt[exists]=false");
+        var lacking = accounts.Where($"createdAt[exists]=false");
         await lacking.PatchAsync(patch => patch.Set(a => a.CreatedAt, DateTime.UnixEpoch), cancellationToken: Cancelled);
         Assert.Equal(2, await Delete(old));
     }
@@ -49,7 +49,7 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
     [Fact]
     public async Task The_search_for_another_spelling_causes_no_warning()
     {
-        var accounts = await Given<Account>("""{"plan":"free","credits":1,"Email":"a"}""");
+        var accounts = await Given<Account>("""{"plan":"free","credits":1,"email":"a"}""");
 
         Assert.Equal("", await Ids(accounts.Where(a => a.Plan != "free" || a.Credits == 100)));
         Assert.Equal(1, await accounts.Query().SumAsync(a => a.Credits, Cancelled));
@@ -75,7 +75,7 @@ public sealed class MissingFieldTests(ServedCluster cluster) : OlderDocumentTest
             """{"lines":[{"sku":"a"},{"sku":"b","count":2}],"deletedAt":"2026-01-31T23:00:00-05:00"}""",
             """{"plan":"free","credits":1,"lines":[{"sku":"a","count":5}],"tags":["x","y"],"deletedAt":"2026-01-02T00:00:00Z"}""",
             """{"plan":null,"credits":3,"lines":[],"tags":[]}""",
-            """{"Plan":"pro","Credits":8}""");
+            """{"plan":"pro","credits":8}""");
         var all = accounts.OrderBy(a => a.Email);
         var lines = all.SelectMany(a => a.Lines);
 

@@ -79,8 +79,8 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => Patch(accounts.Query()));
         await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where(a => a.Logins == 7 || a.DeletedAt == null)));
-        await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where("Email[exists]=false")));
-        await accounts.Where("credits[exists]=false").PatchAsync(p => p.Increment(a => a.Credits, 5), false, null, Cancelled);
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Patch(accounts.Where($"Email[exists]=false")));
+        await accounts.Where($"credits[exists]=false").PatchAsync(p => p.Increment(a => a.Credits, 5), false, null, Cancelled);
         Assert.Equal(["""{"credits":105}""", """{"credits":105}"""], await Stored());
 
         var nested = accounts.Where(a => a.Favorite.Count == 1);
@@ -101,6 +101,6 @@ public sealed class OlderPatchTests(ServedCluster cluster) : OlderDocumentTest(c
 
         Assert.True(refusal.Message.ContainsAll("'isBroke'", "computed from"), refusal.Message);
         Assert.Equal([new(false, 1)], await accounts.Query().GroupBy(a => a.IsBroke).CountAsync(Cancelled));
-        Assert.Equal("0", await Ids(accounts.Where("isBroke=true")));
+        Assert.Equal("0", await Ids(accounts.Where($"isBroke=true")));
     }
 }

@@ -1,6 +1,8 @@
+using RestReplicas.Client;
+
 namespace RestReplicas.Clients.Tests.DotNet.Queries;
 
-/// <summary>A query over values in another form gives the right documents, or an exception that says what to do.</summary>
+/// <summary>A query over values in another form throws, and the repair that its message shows works.</summary>
 [Collection(OutsideClients.Name)]
 public sealed class OtherFormTests(ServedCluster cluster) : OlderDocumentTest(cluster)
 {
@@ -11,22 +13,57 @@ public sealed class OtherFormTests(ServedCluster cluster) : OlderDocumentTest(cl
         Archived,
     }
 
-    [Fact]
-    public async Task A_filter_finds_a_field_under_its_other_name_at_any_depth()
+    [Theory]
+    [InlineData("""{"Stock":20,"maker":{"country":"NO"},"parts":[{"country":"NO"}]}""")]
+    [InlineData("""{"stock":"20","maker":{"country":"NO"},"parts":[{"country":"NO"}]}""")]
+    [InlineData("""{"stock":20,"Maker":{"country":"NO"},"parts":[{"country":"NO"}]}""")]
+    [InlineData("""{"stock":20,"maker":{"Country":"NO"},"parts":[{"country":"NO"}]}""")]
+    [InlineData("""{"stock":20,"maker":{"country":"NO"},"Parts":[{"country":"NO"}]}""")]
+    [InlineData("""{"stock":20,"maker":{"country":"NO"},"parts":[{"Country":"NO"}]}""")]
+    public async Task A_filter_throws_for_another_form_at_any_depth_until_the_document_is_written_again(string other)
     {
-        var products = await Given<Product>(
-            """{"stock":20,"maker":{"country":"NO"},"parts":[{"country":"NO"}]}""",
-            """{"Stock":20,"Maker":{"Country":"NO"},"Parts":[{"Country":"NO"}]}""",
-            """{"Stock":5,"maker":{"Country":"NO"},"parts":[{"Country":"SE"}]}""",
-            """{"Maker":{},"Parts":[{}]}""");
+        var products = await Given<Product>(other, """{"maker":{},"parts":[{}]}""");
+        var query = products.Where(p => p.Stock > 10 && p.Maker!.Country == "NO" && p.Parts!.Any(part => part.Country == "NO"));
 
-        Assert.Equal("0 1", await Ids(products.Where(p => p.Stock > 10)));
-        Assert.Equal("2 3", await Ids(products.Where(p => p.Stock != 20)));
-        Assert.Equal("0 1 2", await Ids(products.Where(p => p.Maker!.Country == "NO")));
-        Assert.Equal("3", await Ids(products.Where(p => p.Maker!.Country == "none")));
-        Assert.Equal("0 1", await Ids(products.Where(p => p.Parts!.Any(part => part.Country == "NO"))));
-        Assert.Equal("2 3", await Ids(products.Where(p => p.Parts!.All(part => part.Country != "NO"))));
-        Assert.Equal(40, await products.Where(p => p.Stock > 10).SumAsync(p => p.Stock, Cancelled));
+        var error = await Assert.ThrowsAsync<NotSupportedException>(() => Ids(query));
+
+        Assert.Matches("'0'.*UpdateAsync", error.Message);
+        await products.UpdateAsync("0", same => same, Cancelled);
+        Assert.Equal("0", await Ids(query));
+        Assert.Equal("1", await Ids(products.Where(p => p.Maker!.Country == "none")));
+    }
+
+    [Fact]
+    public async Task Totals_throw_for_another_form()
+    {
+        var products = await Given<Product>("""{"stock":20}""", """{"Stock":20}""");
+
+        await Assert.ThrowsAsync<NotSupportedException>(() => products.Query().SumAsync(p => p.Stock, Cancelled));
+        await Assert.ThrowsAsync<NotSupportedException>(() => products.Query().GroupBy(p => p.Stock).CountAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task A_query_asks_only_at_the_first_use_of_a_field_and_a_deletion_each_time()
+    {
+        var products = await Given<Product>("""{"stock":20}""");
+        Assert.Equal("0", await Ids(products.Where(p => p.Stock > 10)));
+        await Put("1", """{"Stock":20}""");
+
+        Assert.Equal("0", await Ids(products.Where(p => p.Stock > 10)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Delete(products.Where(p => p.Stock == 0)));
+    }
+
+    [Fact]
+    public async Task A_third_spelling_is_unreadable_until_it_is_renamed()
+    {
+        var products = await Given<Product>("""{"STOCK":7}""");
+
+        var error = await Assert.ThrowsAsync<UnreadableDocumentException>(() => Ids(products.Query()));
+
+        const string Repair = """Query().ModifyAsync(u => u.Rename("STOCK", d => d.Stock), all: true)""";
+        Assert.Contains(Repair, error.Message, StringComparison.Ordinal);
+        await products.Query().ModifyAsync(u => u.Rename("STOCK", d => d.Stock), all: true, cancellationToken: Cancelled);
+        Assert.Equal("0", await Ids(products.Where(p => p.Stock == 7)));
     }
 
     [Fact]
@@ -42,13 +79,32 @@ public sealed class OtherFormTests(ServedCluster cluster) : OlderDocumentTest(cl
     }
 
     [Fact]
-    public async Task A_filter_finds_an_enum_by_its_number_and_by_its_name()
+    public async Task An_enum_that_is_written_by_name_is_repaired_by_writing_it_again()
     {
-        var tickets = await Given<Ticket>("""{"phase":1}""", """{"phase":"Closed"}""", """{"phase":"CLOSED"}""", """{"Phase":0}""");
+        var tickets = await Given<Ticket>("""{"phase":1}""", """{"phase":"Closed"}""", """{"phase":"CLOSED"}""");
+        var closed = tickets.Where(t => t.Phase == Phase.Closed);
 
-        Assert.Equal("0 1 2", await Ids(tickets.Where(t => t.Phase == Phase.Closed)));
-        Assert.Equal("3", await Ids(tickets.Where(t => t.Phase != Phase.Closed)));
-        Assert.Equal(3, await Store.Collection<NumberedTicket>(Name).Where(t => t.Phase > Phase.Open).CountAsync(Cancelled));
+        foreach (var id in (string[])["0", "2"])
+        {
+            Assert.Matches($"'{id}'.*UpdateAsync", (await Assert.ThrowsAsync<NotSupportedException>(() => Ids(closed))).Message);
+            await tickets.UpdateAsync(id, same => same, Cancelled);
+        }
+
+        Assert.Equal("0 1 2", await Ids(closed));
+    }
+
+    [Fact]
+    public async Task The_name_of_an_enum_that_is_written_as_a_number_is_repaired_by_setting_it()
+    {
+        var tickets = await Given<NumberedTicket>("""{"phase":"Open"}""", """{"phase":0}""");
+        var open = tickets.Where(t => t.Phase == Phase.Open);
+
+        var error = await Assert.ThrowsAsync<NotSupportedException>(async () => await open.CountAsync(Cancelled));
+
+        const string Repair = """Where($"phase=Open").ModifyAsync(u => u.Set(d => d.Phase, Phase.Open))""";
+        Assert.Contains(Repair, error.Message, StringComparison.Ordinal);
+        await tickets.Where($"phase=Open").ModifyAsync(u => u.Set(d => d.Phase, Phase.Open), cancellationToken: Cancelled);
+        Assert.Equal("0 1", await Ids(open));
     }
 
     [Fact]
@@ -78,7 +134,6 @@ public sealed class OtherFormTests(ServedCluster cluster) : OlderDocumentTest(cl
         await Assert.ThrowsAsync<NotSupportedException>(() => accounts.OrderByDescending(a => a.Credits).GetPageAsync(1, null, Cancelled));
 
         Assert.Matches("'0'.*'credits'.*UpdateAsync", error.Message);
-        Assert.Equal("1", await Ids(accounts.Where(a => a.Email == "new").OrderBy(a => a.Credits)));
         Assert.Equal("0 1", await Ids(accounts.OrderBy(a => a.Email)));
         await accounts.UpdateAsync("0", same => same, Cancelled);
         Assert.Equal("1 0", await Ids(accounts.OrderBy(a => a.Credits)));

@@ -30,7 +30,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
         await Assert.ThrowsAsync<InvalidOperationException>(() => unfiltered.DeleteAsync(cancellationToken: Cancelled));
         await Assert.ThrowsAsync<InvalidOperationException>(() => past.DeleteAsync(all: true, cancellationToken: Cancelled));
         await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(articles.Where(a => a.Note == null)));
-        await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(withoutNote.Where("misspelled[ne]=1")));
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(withoutNote.Where($"misspelled[ne]=1")));
         Assert.Equal(3, await unfiltered.CountAsync(Cancelled));
 
         Assert.Equal(1, await withoutNote.DeleteAsync(all: true, cancellationToken: Cancelled));
@@ -65,7 +65,7 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
 
         Assert.Equal(1, await Delete(articles.Where(a => a.Tags.Count == 2 && a.Limit == 3)));
         Assert.Equal(1, await Delete(articles.Where(a => a.Limit == 1 && a.Sizes.Length == 0)));
-        Assert.Equal(1, await Delete(articles.Where("limit[eq]=2").Where(a => a.Note == null)));
+        Assert.Equal(1, await Delete(articles.Where($"limit[eq]=2").Where(a => a.Note == null)));
         Assert.Equal(1, await Delete(articles.Where(a => a.Limit != 0 && a.Note == null)));
 
         Assert.Equal(0, Assert.Single(await articles.Query().ToListAsync(Cancelled)).Value.Limit);
@@ -81,9 +81,9 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
             new() { Name = "c" });
 
         Assert.Equal(2, await articles.Where(a => a.Tags.Count == 0 || a.Sizes.Length == 0).CountAsync(Cancelled));
-        Assert.Equal(0, await articles.Where("name=a").Where(a => a.Name == "b").DeleteAsync(cancellationToken: Cancelled));
-        Assert.Equal(0, await articles.Where("name=a").Where("name[eq]=b").DeleteAsync(cancellationToken: Cancelled));
-        Assert.Equal(1, await articles.Where("name[in]=a,b").Where(a => a.Name == "b" || a.Name == "c").CountAsync(Cancelled));
+        Assert.Equal(0, await articles.Where($"name=a").Where(a => a.Name == "b").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(0, await articles.Where($"name=a").Where($"name[eq]=b").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(1, await articles.Where($"name[in]=a,b").Where(a => a.Name == "b" || a.Name == "c").CountAsync(Cancelled));
         Assert.Equal(0, await articles.Where(a => a.Tags.Any() && a.Tags.Count == 0).CountAsync(Cancelled));
     }
 

@@ -14,13 +14,14 @@ public sealed class QueryStringTests(ServedCluster cluster) : OlderDocumentTest(
         var query = accounts.Where(a => a.Plan == "free" || a.Plan == "a&b+").Where($"logins[gt]={0}");
         var text = query.ToString();
 
-        Assert.Equal("1 0", await Ids(accounts.ListAsync(query.OrderByDescending(a => a.Logins) + "&limit=1", default, Cancelled)));
-        Assert.Equal(3, Assert.Single(await accounts.SummarizeAsync(text + "&sum=logins", default, Cancelled)).Sum["logins"]);
+        var sorted = (ListQuery)(query.OrderByDescending(a => a.Logins) + "&limit=1");
+        Assert.Equal("1 0", await Ids(accounts.ListAsync(sorted, default, Cancelled)));
+        Assert.Equal(3, Assert.Single(await accounts.SummarizeAsync((ListQuery)(text + "&sum=logins"), default, Cancelled)).Sum["logins"]);
         var before = await Store.CreateRestorePoint();
-        Assert.Equal(2, await Delete(accounts.Where(text)));
+        Assert.Equal(2, await Delete(accounts.Where((ListQuery)text)));
         Assert.Equal("0 1", await Ids(query.WithConsistency(ReadConsistency.AsOf(before))));
-        Assert.Equal("0 1", await Ids(accounts.PreviewRestoreAsync(before, text, cancellationToken: Cancelled)));
-        Assert.Equal(2, (await accounts.RestoreAsync(before, text, cancellationToken: Cancelled)).Restored);
+        Assert.Equal("0 1", await Ids(accounts.PreviewRestoreAsync(before, (ListQuery)text, cancellationToken: Cancelled)));
+        Assert.Equal(2, (await accounts.RestoreAsync(before, (ListQuery)text, cancellationToken: Cancelled)).Restored);
     }
 
     [Fact]

@@ -16,11 +16,11 @@ public sealed class ReportTests(KeyedNode node) : MeasuredQueryTest(node)
         var query = (await Fill(203, n => new Ticket($"t{n % 200}", n) { Lines = [new($"s{n % 200}", n)] })).Query();
 
         Assert.Equal([new("t0", 2), new("t1", 2)], await query.GroupBy(t => t.Tenant).TopAsync(2, Cancelled));
-        AssertTransferred(2, 600);
+        AssertTransferred(2, 600); // the first use of a field searches for other forms
         Assert.Equal([new("t2", 204), new("t1", 202)], await query.GroupBy(t => t.Tenant).TopAsync(2, t => t.Minutes, Cancelled));
-        AssertTransferred(2, 800);
+        AssertTransferred(3, 900);
         Assert.Equal([new("s2", 204)], await query.SelectMany(t => t.Lines).GroupBy(l => l.Sku).TopAsync(1, l => l.Count, Cancelled));
-        AssertTransferred(2, 800);
+        AssertTransferred(5, 1100);
         Assert.Equal(200, (await query.GroupBy(t => t.Tenant).TopAsync(int.MaxValue, Cancelled)).Count);
     }
 
@@ -48,14 +48,14 @@ public sealed class ReportTests(KeyedNode node) : MeasuredQueryTest(node)
     }
 
     [Fact]
-    public async Task The_search_for_another_spelling_keeps_the_indexes_of_fields_and_lists()
+    public async Task A_query_uses_the_indexes_of_fields_and_lists()
     {
         var shelves = Collection<Shelf>();
         await shelves.PutIndexAsync("name", s => s.Name, cancellationToken: Cancelled);
         await shelves.PutIndexAsync("tags", s => s.Tags, cancellationToken: Cancelled);
         await shelves.PutIndexAsync("tenants", s => s.Tickets.Select(t => t.Tenant), cancellationToken: Cancelled);
         await Fill(500, n => new Shelf($"n{n}x", [$"t{n}"], [new($"t{n}")]));
-        await Put("other", """{"Name":"n7x","Tags":["t7"],"Tickets":[{"Tenant":"t7"}]}""");
+        await Put("other", """{"name":"n7x","tags":["t7"],"tickets":[{"tenant":"t7"}]}""");
 
         ReplicaQuery<Shelf>[] queries =
         [

@@ -11,9 +11,9 @@ public sealed class ReservedParameterTests(ServedCluster cluster) : OlderDocumen
         var request = (await drafts.Where(d => d.Min == 0).DeleteUndoablyAsync(all: true, cancellationToken: Cancelled)).Request!;
         Func<Task>[] calls =
         [
-            () => drafts.UndoAsync(request, "preview=true", cancellationToken: Cancelled),
-            () => drafts.UndoAsync(request, "preview=false", cancellationToken: Cancelled),
-            () => drafts.RestoreAsync(DateTimeOffset.UnixEpoch, "preview=true", cancellationToken: Cancelled),
+            () => drafts.UndoAsync(request, $"preview=true", cancellationToken: Cancelled),
+            () => drafts.UndoAsync(request, $"preview=false", cancellationToken: Cancelled),
+            () => drafts.RestoreAsync(DateTimeOffset.UnixEpoch, $"preview=true", cancellationToken: Cancelled),
         ];
 
         foreach (var call in calls)
@@ -21,7 +21,7 @@ public sealed class ReservedParameterTests(ServedCluster cluster) : OlderDocumen
             Assert.Matches(@"PreviewUndoAsync.*preview\[eq]", (await Assert.ThrowsAsync<ArgumentException>(call)).Message);
         }
 
-        Assert.Equal(1, (await drafts.UndoAsync(request, "preview[eq]=true", cancellationToken: Cancelled)).Restored);
+        Assert.Equal(1, (await drafts.UndoAsync(request, $"preview[eq]=true", cancellationToken: Cancelled)).Restored);
         Assert.Equal("0", await Ids(drafts.Query()));
     }
 
@@ -30,7 +30,7 @@ public sealed class ReservedParameterTests(ServedCluster cluster) : OlderDocumen
     {
         var drafts = await Given<Draft>("""{"preview":true,"min":5}""", """{"preview":false,"min":5}""", """{"preview":true}""");
 
-        Assert.Equal("0", await Ids(drafts.Where("preview=true&min=5").Where(d => d.Min != 7)));
+        Assert.Equal("0", await Ids(drafts.Where($"preview=true&min=5").Where(d => d.Min != 7)));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class ReservedParameterTests(ServedCluster cluster) : OlderDocumen
     {
         var drafts = await Given<Draft>("""{"min":5}""", """{"min":6}""");
 
-        Assert.Equal(1, await drafts.Where("min=5").CountAsync(Cancelled));
+        Assert.Equal(1, await drafts.Where($"min=5").CountAsync(Cancelled));
     }
 
     private sealed record Draft(bool Preview, int Min);

@@ -25,15 +25,5 @@ public sealed class SentPredicateTests(ServedCluster cluster) : OlderDocumentTes
         Assert.Equal(2, await bills.Where(b => b.Name.StartsWith(empty)).DeleteAsync(all: true, cancellationToken: Cancelled));
     }
 
-    [Fact]
-    public async Task An_equality_finds_a_number_that_is_stored_as_a_string()
-    {
-        var bills = await Given<Bill>("""{"total":"2"}""", """{"total":2}""", """{"total":"3"}""");
-
-        Assert.Equal("0 1", await Ids(bills.Where(b => b.Total == 2)));
-        Assert.Equal(3, await bills.Where(b => b.Total == 2 || b.Total == 3).CountAsync(Cancelled));
-        Assert.Equal(2, await Delete(bills.Where(b => b.Total == 2)));
-    }
-
     private sealed record Bill(string Name, int Total, DateTimeOffset? Due);
 }

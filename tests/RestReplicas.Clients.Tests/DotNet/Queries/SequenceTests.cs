@@ -14,7 +14,7 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
         var query = (await Fill(1000, number => new Post(number, Kilobyte))).OrderBy(p => p.Number);
 
         Assert.Equal(Enumerable.Range(975, 25), await Numbers(query.Skip(975).Take(25)));
-        AssertTransferred(2, 30_000); // a sort also looks for documents that lack its field
+        AssertTransferred(3, 30_000); // a sort also looks for documents that lack its field, and once for other forms
         Assert.Equal(1000, await query.LongCountAsync(Cancelled));
         AssertTransferred(1, 100);
         Assert.True(await query.AnyAsync(Cancelled));
@@ -68,8 +68,8 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
         var result = typeof(ReplicaQuery<Post>).GetMethod(method)!.ReturnType;
 
         Assert.Equal(
-            "AnyAsync CountAsync FirstAsync FirstOrDefaultAsync GetAsyncEnumerator LongCountAsync "
-            + "SingleAsync SingleOrDefaultAsync Skip Take",
+            "AnyAsync AsAsyncEnumerable CountAsync FirstAsync FirstOrDefaultAsync GetAsyncEnumerator LongCountAsync "
+            + "Select SingleAsync SingleOrDefaultAsync Skip Take",
             string.Join(' ', result.GetMethods().Where(own => own.DeclaringType != typeof(object)).Select(own => own.Name).Order()));
     }
 
@@ -84,7 +84,7 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
         var page = await posts.Where(p => p.Number != 0).Omit(p => p.Body).GetNumberedPageAsync(5002, 2, Cancelled);
         Assert.Equal([new(10_003), new(10_004)], page.Items.Select(item => item.Value));
         Assert.Equal(11_109, page.TotalCount);
-        AssertTransferred(2, 1000);
+        AssertTransferred(3, 1100);
 
         Assert.Empty((await posts.Query().GetNumberedPageAsync(int.MaxValue, int.MaxValue, Cancelled)).Items);
         AssertTransferred(1, 120_000);
@@ -94,14 +94,14 @@ public sealed class SequenceTests(KeyedNode node) : MeasuredQueryTest(node)
     [InlineData(1, "6 5 4")]
     [InlineData(3, "0")]
     [InlineData(4, "")]
-    public async Task A_numbered_page_and_its_total_take_one_request_beside_the_check_of_the_sort(int number, string expected)
+    public async Task A_numbered_page_and_its_total_take_one_request_beside_the_checks_of_the_sort(int number, string expected)
     {
         var posts = await Fill(7, each => new Post(each, Kilobyte));
 
         var page = await posts.OrderByDescending(p => p.Number).Omit(p => p.Body).GetNumberedPageAsync(number, 3, Cancelled);
 
         Assert.Equal((expected, 7, 3), (string.Join(' ', page.Items.Select(item => item.Value.Number)), page.TotalCount, page.PageCount));
-        AssertTransferred(2, 700);
+        AssertTransferred(3, 800);
     }
 
     [Fact, Tier(Tier.Full)]

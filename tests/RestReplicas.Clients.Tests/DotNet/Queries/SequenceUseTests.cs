@@ -75,8 +75,8 @@ public sealed partial class SequenceUseTests(KeyedNode node)
         var hidden = NamesIn(typeof(ReplicaQuery<>)).Intersect(NamesIn(typeof(AsyncEnumerable))).Except(NamesIn(typeof(object)));
 
         Assert.Equal(
-            "AnyAsync CountAsync FirstAsync FirstOrDefaultAsync GroupBy LongCountAsync OrderBy OrderByDescending SelectMany SingleAsync "
-            + "SingleOrDefaultAsync Skip SumAsync Take ThenBy ThenByDescending Where",
+            "AllAsync AnyAsync CountAsync FirstAsync FirstOrDefaultAsync GroupBy LongCountAsync OrderBy OrderByDescending Select "
+            + "SelectMany SingleAsync SingleOrDefaultAsync Skip SumAsync Take ThenBy ThenByDescending Where",
             string.Join(' ', hidden.Order(StringComparer.Ordinal)));
 
         static IEnumerable<string> NamesIn(Type type) => type.GetMethods().Select(method => method.Name);

@@ -73,7 +73,7 @@ public sealed class StoredFormTests(ServedCluster cluster) : OlderDocumentTest(c
     }
 
     [Fact]
-    public async Task A_negation_does_not_select_a_value_in_another_form_that_reading_accepts()
+    public async Task A_negation_throws_for_a_value_in_another_form_and_does_not_select_an_infinity()
     {
         var readings = await Given<Reading>("""{"no":"7","level":"Infinity","serial":7,"namedStage":1}""");
         var options = new ReplicaStoreOptions { Nodes = Nodes, Timeout = Eventually.Limit };
@@ -81,10 +81,11 @@ public sealed class StoredFormTests(ServedCluster cluster) : OlderDocumentTest(c
         using var inPascalCase = new ReplicaStore(options);
         var withoutSerial = inPascalCase.Collection<Reading>(Name).Where(r => r.Serial == null);
 
-        Assert.Equal("", await Ids(readings.Where(r => r.No != 7 || !(r.No > 5) || !(r.Level > 5) || r.Serial != 7)));
-        Assert.Equal("", await Ids(readings.Where(r => r.Level != double.PositiveInfinity)));
-        Assert.Equal("", await Ids(Store.Collection<Article>(Name).Where(a => a.NamedStage != Stage.Paid)));
-        Assert.Equal("", await Ids(withoutSerial.WithConsistency(ReadConsistency.Linearizable)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Ids(readings.Where(r => r.No != 7)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Ids(readings.Where(r => r.Serial != 7)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Ids(Store.Collection<Article>(Name).Where(a => a.NamedStage != Stage.Paid)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Ids(withoutSerial));
+        Assert.Equal("", await Ids(readings.Where(r => !(r.Level > 5) || r.Level != double.PositiveInfinity)));
         Assert.Equal("0", await Ids(readings.Where(r => r.Level != null)));
     }
 

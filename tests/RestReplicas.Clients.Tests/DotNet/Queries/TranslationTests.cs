@@ -47,9 +47,9 @@ public sealed class TranslationTests : IDisposable
     [Fact]
     public void A_second_filter_on_a_field_is_combined_with_AND_but_a_duplicate_raw_query_parameter_throws()
     {
-        Assert.Equal("name[eq]=a&{name:{$eq:b}}", Sent(Articles.Where("name[eq]=a").Where(a => a.Name == "b")));
-        Assert.Throws<ArgumentException>(() => Articles.Where("name=a").Where("name=b"));
-        Assert.Throws<ArgumentException>(() => Articles.Where("all=true"));
+        Assert.Equal("name[eq]=a&{name:{$eq:b}}", Sent(Articles.Where($"name[eq]=a").Where(a => a.Name == "b")));
+        Assert.Throws<ArgumentException>(() => Articles.Where($"name=a").Where($"name=b"));
+        Assert.Throws<ArgumentException>(() => Articles.Where($"all=true"));
     }
 
     [Theory]

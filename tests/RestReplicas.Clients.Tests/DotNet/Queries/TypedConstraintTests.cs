@@ -61,8 +61,8 @@ public sealed class TypedConstraintTests(ServedCluster cluster) : TypedCallTest(
 
         await Patch(patch => patch.Increment(shelf => shelf.Level, 1));
 
-        Assert.Equal("schema-violation", await ProblemOf(Patch(patch => patch.Increment(shelf => shelf.Level, 1))));
-        Assert.Equal("schema-violation", await ProblemOf(Patch(patch => patch.Increment(shelf => shelf.Free, -1))));
+        Assert.Equal("schema-violation", await ProblemOf(raw.PatchAsync("old", """{"level":256}""", cancellationToken: Cancelled)));
+        Assert.Equal("schema-violation", await ProblemOf(raw.PatchAsync("old", """{"free":-1}""", cancellationToken: Cancelled)));
         Assert.Equal("schema-violation", await ProblemOf(raw.AddAsync(JsonElement.Parse("""{"level":1}"""), Cancelled)));
         Assert.Equal(new Shelf(255, null, null) { Label = null }, (await shelves.GetAsync("old", cancellationToken: Cancelled))!.Value);
 

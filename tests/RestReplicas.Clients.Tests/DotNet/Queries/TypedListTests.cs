@@ -63,8 +63,8 @@ public sealed class TypedListTests(ServedCluster cluster) : TypedCallTest(cluste
         Assert.Empty(Warnings);
 
         await articles.ListAsync($"{nameof(Article.Price)}=1", cancellationToken: Cancelled).ToListAsync(Cancelled);
-        await articles.Where("Price=1").GetPageAsync(1, cancellationToken: Cancelled);
-        await articles.SummarizeAsync("Price=1&sum=price", cancellationToken: Cancelled);
+        await articles.Where($"Price=1").GetPageAsync(1, cancellationToken: Cancelled);
+        await articles.SummarizeAsync($"Price=1&sum=price", cancellationToken: Cancelled);
         Assert.Equal(3, Warnings.Count(line => line.Contains("They have 'price'", StringComparison.Ordinal)));
     }
 }

@@ -27,11 +27,11 @@ public sealed class UnsetEnumTests(ServedCluster cluster) : OlderDocumentTest(cl
     }
 
     [Fact]
-    public async Task The_number_of_a_named_value_still_matches_no_negation()
+    public async Task The_number_of_a_named_value_is_another_form()
     {
         var tickets = await Given<Ticket>("""{"rank":2}""");
 
-        Assert.Equal("", await Ids(tickets.Where(t => t.Rank != Rank.High)));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Ids(tickets.Where(t => t.Rank != Rank.High)));
     }
 
     [Fact]

@@ -34,6 +34,9 @@ internal sealed class ClassGenerator(Random random)
         public class Cat : Pet { public int Lives { get; private set; } = 9; public Cat Fall() { Lives--; return this; } }
         public class Dog : Pet { public int Tricks { get; set; } }
         public class Page : List<int> { public int Total { get; set; } }
+        public union Answer(bool, string, int[], Square);
+        public union Twins(Square, Payment);
+        [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))] public union Either(Square, Payment);
         public class Pile : Stack<int> { }
 
         """;
@@ -54,6 +57,11 @@ internal sealed class ClassGenerator(Random random)
         new("Pet", "new Cat { Age = 3 }.Fall()", "null"),
         new("HashSet<string>", "new HashSet<string> { \"b\", \"a\" }", "new(StringComparer.OrdinalIgnoreCase)"),
         new("SortedSet<int>", "new SortedSet<int> { 3, 1 }", "[9]"),
+        new("Answer", "new Answer(new Square(2))", "new Answer(true)"),
+        new("Answer", "new Answer(\"no\")", "new Answer(new[] { 1 })"),
+        new("Answer?", "null", "new Answer(false)"),
+        new("Either", "new Either(new Payment { Amount = 3 })", "new Either(new Square(1))"),
+        new("Twins", "new Twins(new Payment { Amount = 3 })", "new Twins(new Square(1))", IsReadable: false),
         new("string", "\"half \\uD83C\"", "\"\"", IsReadable: false),
         new("BigInteger", "BigInteger.Pow(10, 30)", "1", IsReadable: false),
         new("Cents", "new Cents(1250)", "new Cents(1)", IsReadable: false),
@@ -102,8 +110,9 @@ internal sealed class ClassGenerator(Random random)
         new("readonly TYPE _NAME = INITIAL; [JsonInclude] public TYPE NAME => _NAME;"),
         new("TYPE _NAME = INITIAL; public TYPE NAME { get => _NAME; private set => _NAME = value; }"),
         new("readonly TYPE _NAME = INITIAL; public TYPE NAME => _NAME; public TYPE NAMEAgain => NAME;"),
-        new("TYPE _NAME = INITIAL; public TYPE ShownNAME { get { return _NAME; } }"),
-        new("TYPE _NAME = INITIAL; public TYPE NAME => new[] { _NAME }[0];", IsReadable: false),
+        new("TYPE _NAME = INITIAL; public TYPE ShownNAME { get { return _NAME; } }", IsReadable: false),
+        new("TYPE _NAME = INITIAL; public TYPE NAME => new[] { _NAME }[0];"),
+        new("TYPE _NAME = INITIAL; public TYPE NAME => INITIAL;", IsReadable: false),
         new("public TYPE NAME { get; }", IsParameter: true),
     ];
 
@@ -144,9 +153,11 @@ internal sealed class ClassGenerator(Random random)
         _classes.Add(new(name, source, properties.TrueForAll(each => each.IsReadable), properties.Sum(each => each.Value.Size)));
     }
 
+    public string Source => Prelude + string.Concat(_classes.Select(each => each.Source));
+
     public Assembly Compile(OptimizationLevel optimization)
     {
-        var source = CSharpSyntaxTree.ParseText(Prelude + string.Concat(_classes.Select(each => each.Source)));
+        var source = CSharpSyntaxTree.ParseText(Source, new(LanguageVersion.Preview));
         var libraries = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal))
             .Select(path => MetadataReference.CreateFromFile(path));

@@ -92,12 +92,12 @@ public sealed class DerivedTypeTests(ServedCluster cluster) : OlderDocumentTest(
     {
         await Put("0", UntypedSquare);
         await Put("1", TypedSquare);
-        var deletion = await Raw.Where("side=4").DeleteUndoablyAsync(cancellationToken: Cancelled);
+        var deletion = await Raw.Where($"side=4").DeleteUndoablyAsync(cancellationToken: Cancelled);
 
         await Assert.ThrowsAsync<NotSupportedException>(() => Circles.UndoAsync(deletion.Request!, cancellationToken: Cancelled));
 
         Assert.Empty(await Stored());
-        Assert.Equal(1, (await Squares.UndoAsync(deletion.Request!, ".id=1", cancellationToken: Cancelled)).Restored);
+        Assert.Equal(1, (await Squares.UndoAsync(deletion.Request!, $".id=1", cancellationToken: Cancelled)).Restored);
     }
 
     [JsonDerivedType(typeof(Circle), "circle")]

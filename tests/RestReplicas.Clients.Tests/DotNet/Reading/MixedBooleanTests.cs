@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using RestReplicas.Client;
 using RestReplicas.Clients.Tests.DotNet.Queries;
 
 namespace RestReplicas.Clients.Tests.DotNet.Reading;
@@ -14,10 +15,10 @@ public sealed class MixedBooleanTests(ServedCluster cluster) : OlderDocumentTest
     {
         var levels = await Given<JsonObject>("""{"level":false}""", """{"level":true}""", """{"level":1}""", """{"level":2}""");
 
-        Assert.Equal("invalid-request", await ProblemOf(Delete(levels.Where("level[ne]=1"))));
+        Assert.Equal("invalid-request", await ProblemOf(Delete(levels.Where($"level[ne]=1"))));
         Assert.Equal("0 1 2 3", await Ids(levels.Query()));
 
-        await levels.Where(filter).DeleteAsync(all: all, cancellationToken: Cancelled);
+        await levels.Where((ListQuery)filter).DeleteAsync(all: all, cancellationToken: Cancelled);
 
         Assert.Equal(kept, await Ids(levels.Query()));
     }

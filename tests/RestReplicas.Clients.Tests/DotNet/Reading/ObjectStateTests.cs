@@ -13,14 +13,16 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
     public static TheoryData<string, string> Refused => new()
     {
         { "big", "BigInteger.*JsonConverter" },
-        { "cents", "Cents.Amount depends on the private '_cents'.*private setter" },
+        { "cents", "Cents.Amount may depend on the private '_cents'.*JsonIgnore.*private setter" },
         { "secret", "state of Secret is private" },
         { "card", @"\[JsonDerivedType\(typeof\(CardPayment\), ""CardPayment""\)\] to Payment" },
         { "slug", "cannot create Slug.*JsonConstructor" },
         { "view", "Shelf.Books may be a view.*=>" },
-        { "flags", "Rights.IsBanned depends on the private '_bits'" },
-        { "bag", "Bag.ApprovedBy depends on the private '_values'" },
-        { "lazy", "LazyId.Id depends on the private '_id'" },
+        { "flags", "Rights.IsBanned may depend on the private '_bits'" },
+        { "bag", "Bag.ApprovedBy may depend on the private '_values'" },
+        { "lazy", "LazyId.Id has its value in the private '_id'" },
+        { "differs", "Masked.Card differs from the field '_card'" },
+        { "hidden", "Payment.Amount is not stored, because Refund hides it" },
         { "builder", "StringBuilder.*JsonConverter" },
         { "page", "PageOfIds is stored as its elements, without Total" },
     };
@@ -74,6 +76,8 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
             "flags" => RefuseAllWrites(new Rights()),
             "bag" => RefuseAllWrites(new Bag()),
             "lazy" => RefuseAllWrites(new LazyId()),
+            "differs" => RefuseAllWrites(new Masked("4242")),
+            "hidden" => RefuseAllWrites(new Refund(7)),
             "builder" => RefuseAllWrites(new StringBuilder("tea")),
             "view" => RefuseAllWrites(new Shelf()),
             _ => RefuseAllWrites<List<int>>(new PageOfIds { Total = 7 }),
@@ -106,6 +110,15 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
     }
 
     [Fact]
+    public async Task An_ignore_condition_on_the_type_leaves_out_only_what_a_missing_field_reads_as()
+    {
+        var read = await RoundTrip(new Sparse(Logins: 0) { IsActive = false, Credits = 0 });
+
+        Assert.Equal((false, 0), (read.IsActive, read.Credits));
+        Assert.Equal(["""{"isActive":false,"credits":0}"""], await Stored());
+    }
+
+    [Fact]
     public async Task A_getter_that_holds_no_value_is_computed_whatever_its_type()
     {
         var baskets = await Given<Basket>("""{"prices":[10],"total":99,"gross":1,"cubed":{"sign":0},"hasEvents":true}""");
@@ -128,7 +141,7 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
     }
 
     [Fact]
-    public async Task A_getter_may_use_a_stored_property_with_shared_state_and_a_static_instance()
+    public async Task A_getter_may_use_a_field_that_is_marked_as_ignored()
     {
         Assert.Equal("ANN", (await RoundTrip(new Labelled { Name = "ann" })).Label);
     }
@@ -206,9 +219,12 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
         public string? ApprovedBy => _values.GetValueOrDefault("approvedBy");
     }
 
-    private sealed class Labelled : Named
+    private sealed class Labelled
     {
+        [JsonIgnore]
         private readonly CultureInfo _culture = CultureInfo.InvariantCulture;
+
+        public string Name { get; set; } = "";
 
         public string Label => Name.ToUpper(_culture);
     }
@@ -261,6 +277,30 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
         public string Last4 { get; set; } = "";
     }
 
+    private sealed class Refund : Payment
+    {
+        public Refund()
+        {
+        }
+
+        public Refund(decimal paid) => base.Amount = paid;
+
+        public new string Amount { get; set; } = "all";
+    }
+
+    private sealed class Masked
+    {
+        private readonly string _card = "";
+
+        public Masked()
+        {
+        }
+
+        public Masked(string card) => _card = card;
+
+        public string Card => new('*', _card.Length);
+    }
+
     private sealed class PageOfIds : List<int>
     {
         public int Total { get; set; }
@@ -282,23 +322,23 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
 
     private sealed class Order
     {
-        private readonly List<string> _items = [];
-        private int _sum;
+        private readonly List<string> _lines = [];
+        private int _count;
 
         public Guid Id { get; } = Guid.NewGuid();
 
         public HashSet<string> Tags { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-        public ReadOnlyCollection<string> Lines => _items.AsReadOnly();
+        public ReadOnlyCollection<string> Lines => _lines.AsReadOnly();
 
-        public int Count => _sum;
+        public int Count => _count;
 
         public Money Total { get; init; }
 
         public void Add(string line)
         {
-            _items.Add(line);
-            _sum++;
+            _lines.Add(line);
+            _count++;
         }
     }
 
@@ -315,8 +355,17 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
         public string? Note { get; set; }
     }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    private sealed record Sparse(int Logins)
+    {
+        public bool IsActive { get; set; } = true;
+
+        public int Credits { get; set; } = 100;
+    }
+
     private sealed class Basket
     {
+        [JsonIgnore]
         private readonly decimal _tax = 0.25m;
         private readonly Lock _gate = new();
         private readonly List<string> _events = [];

@@ -105,10 +105,10 @@ public sealed class ShopTests(ServedCluster cluster) : OlderDocumentTest(cluster
         var orders = await Given<Order>("""{"buyer":"ann","status":"Paid","at":"2026-12-01T00:00:00Z"}""");
         var others = orders.Where(o => o.Buyer != "bob");
 
-        Assert.Equal("invalid-request", await ProblemOf(Delete(others.Where("at[lt]=6/1/2020"))));
+        Assert.Equal("invalid-request", await ProblemOf(Delete(others.Where($"at[lt]=6/1/2020"))));
         await Assert.ThrowsAsync<NotSupportedException>(() => Delete(orders.Where(o => o.Status != Status.Paid)));
 
-        Assert.Equal(1, await others.Where("at[lt]=2026-13&buyer[lt]=b").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(1, await others.Where($"at[lt]=2026-13&buyer[lt]=b").DeleteAsync(cancellationToken: Cancelled));
     }
 
     [Theory]
@@ -119,9 +119,9 @@ public sealed class ShopTests(ServedCluster cluster) : OlderDocumentTest(cluster
         var orders = await Given<Order>("""{"buyer":"ann","paid":true,"count":2}""");
         var others = orders.Where(o => o.Buyer != "bob");
 
-        Assert.Equal("invalid-request", await ProblemOf(others.Where(exclusion).DeleteAsync(cancellationToken: Cancelled)));
+        Assert.Equal("invalid-request", await ProblemOf(others.Where((ListQuery)exclusion).DeleteAsync(cancellationToken: Cancelled)));
 
-        Assert.Equal(1, await others.Where("count[ne]=1").DeleteAsync(cancellationToken: Cancelled));
+        Assert.Equal(1, await others.Where($"count[ne]=1").DeleteAsync(cancellationToken: Cancelled));
     }
 
     internal sealed record Line(string Sku, int Count = 1);

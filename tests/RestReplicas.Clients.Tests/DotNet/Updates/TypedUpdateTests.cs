@@ -25,14 +25,13 @@ public sealed class TypedUpdateTests(ServedCluster cluster) : OlderDocumentTest(
     [Fact]
     public async Task An_update_whose_result_does_not_fit_the_type_says_that_it_was_applied()
     {
-        var jobs = Store.Collection<Job>(Name);
-        await jobs.PutAsync("a", new Job(JobState.Waiting, Priority: 1), cancellationToken: Cancelled);
+        await Put("a", """{"priority":1,"tries":"many"}""");
 
         var error = await Assert.ThrowsAsync<UnreadableDocumentException>(() =>
-            jobs.ModifyAsync("a", u => u.Increment(j => j.Priority, int.MaxValue), cancellationToken: Cancelled));
+            Store.Collection<Job>(Name).ModifyAsync("a", u => u.Increment(j => j.Priority, 6), cancellationToken: Cancelled));
 
         Assert.StartsWith("The update was applied, so do not repeat it. The document 'a'", error.Message, StringComparison.Ordinal);
-        Assert.Contains("2147483648", Assert.Single(await Stored()), StringComparison.Ordinal);
+        Assert.Contains("\"priority\":7", Assert.Single(await Stored()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -140,7 +139,7 @@ public sealed class TypedUpdateTests(ServedCluster cluster) : OlderDocumentTest(
         Assert.Throws<NotSupportedException>(() => batch.Modify(accounts, "0", u => u.AddToSet(a => a.Lines, new Line("a"))));
         Assert.Throws<NotSupportedException>(() => batch.Modify(accounts, "0", u => u.Remove(a => a.Tags[0])));
         Assert.Throws<NotSupportedException>(() => batch.Modify(accounts, "0", u => u.Set(a => a.Tags[0], "a"), upsert: true));
-        await Assert.ThrowsAsync<NotSupportedException>(() => accounts.Where("a=1").ModifyFirstAsync(_ => { }, false, null, Cancelled));
+        await Assert.ThrowsAsync<NotSupportedException>(() => accounts.Where($"a=1").ModifyFirstAsync(_ => { }, false, null, Cancelled));
         await Assert.ThrowsAsync<InvalidOperationException>(
             () => accounts.Query().ModifyAsync(u => u.Set(a => a.Logins, 0), cancellationToken: Cancelled));
     }
@@ -151,7 +150,7 @@ public sealed class TypedUpdateTests(ServedCluster cluster) : OlderDocumentTest(
         var accounts = await Given<Account>("""{"mail":"a"}""", """{"email":"b"}""");
         var expiring = await Modify(accounts, u => u.ExpireAfter(TimeSpan.FromDays(1)));
 
-        var result = await accounts.Where("mail[exists]=true").ModifyAsync(u => u.Rename("mail", a => a.Email), false, null, Cancelled);
+        var result = await accounts.Where($"mail[exists]=true").ModifyAsync(u => u.Rename("mail", a => a.Email), false, null, Cancelled);
 
         Assert.Equal(new(Patched: 1, Unfit: 0), result);
         Assert.Equal(["""{"email":"a"}""", """{"email":"b"}"""], await Stored());

@@ -27,7 +27,11 @@ public sealed class UpdateRequestTests(KeyedNode node) : IDisposable
             return response;
         });
 
-        var job = await worker.Store.Collection<Job>(_name).Where(j => j.State == JobState.Waiting).OrderByDescending(j => j.Priority)
+        var waiting = worker.Store.Collection<Job>(_name).Where(j => j.State == JobState.Waiting).OrderByDescending(j => j.Priority);
+        await waiting.FirstAsync(Cancelled); // the first use of a field searches for other forms
+        costs.Clear();
+
+        var job = await waiting
             .ModifyFirstAsync(u => u.Set(j => j.State, JobState.Running).Increment(j => j.Tries, 1), cancellationToken: Cancelled);
 
         Assert.Equal(new(JobState.Running, Priority: 998, Tries: 1), job!.Value);
@@ -53,8 +57,9 @@ public sealed class UpdateRequestTests(KeyedNode node) : IDisposable
         var job = await Claim();
 
         Assert.Equal(("a", 2), (job!.Id, job.Value.Lives));
-        Assert.Single(requests, request => request.Contains(_name, StringComparison.Ordinal));
+        requests.Clear(); // the field's first use has searched for other forms
         Assert.Equal(job, await Claim());
+        Assert.Single(requests, request => request.Contains(_name, StringComparison.Ordinal));
     }
 
     [Fact]
