@@ -10,6 +10,8 @@ public sealed partial class ReplicaBatch
 {
     internal const string Path = "/v1/_batch";
 
+    private const string BeforeFirstEntry = "0.0";
+
     private readonly ReplicaStore _store;
     private readonly ArrayBufferWriter<byte> _operations;
     private readonly LeaseFences _fences;
@@ -119,7 +121,10 @@ public sealed partial class ReplicaBatch
         return this;
     }
 
-    /// <summary>Sends the batch. Returns its position, which is the version of every document that it stored.</summary>
+    /// <summary>
+    /// Sends the batch. Returns its position, which is the version of every document that it stored. An empty batch does nothing, and
+    /// returns the newest position that the store has seen.
+    /// </summary>
     /// <param name="idempotencyKey">
     /// With the same key, the same batch is applied only once while the cluster remembers the key. Null to generate one.
     /// </param>
@@ -130,6 +135,11 @@ public sealed partial class ReplicaBatch
         {
             throw new InvalidOperationException(
                 "A subscription sends this batch with its position when the handler returns. Remove the call of ExecuteAsync.");
+        }
+
+        if (_count == 0 && _fences.IsEmpty)
+        {
+            return _store.SeenPosition ?? BeforeFirstEntry;
         }
 
         var request = new Request(HttpMethod.Post, Path) { IdempotencyKey = idempotencyKey ?? Names.Create(), Body = CreateBody() };

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Queries;
 using RestReplicas.Client.Sending;
@@ -45,6 +46,28 @@ public sealed partial class ReplicaCollection<T>
         string? idempotencyKey = null,
         CancellationToken cancellationToken = default) =>
         Put(id, document, ifVersion, ifAbsent: false, idempotencyKey, ExpiryOf(lifetime), _store.Deadline(), cancellationToken);
+
+    /// <summary>
+    /// Stores any number of documents, in their order, and returns how many. This is not atomic: they are sent in batches.
+    /// </summary>
+    /// <param name="documents">The documents. They are enumerated once, and only one batch is held in memory.</param>
+    /// <param name="id">Returns a document's id: <c>p =&gt; p.Sku</c>.</param>
+    /// <param name="cancellationToken">Cancels the call. The inner exception is then an <see cref="IncompletePutException"/>.</param>
+    /// <exception cref="IncompletePutException">Says how many documents are stored, and why the call has stopped.</exception>
+    [OverloadResolutionPriority(1)]
+    public Task<long> PutManyAsync(IAsyncEnumerable<T> documents, Func<T, string> id, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(documents);
+        ArgumentNullException.ThrowIfNull(id);
+        return new ManyPuts<T>(_store, this, cancellationToken).Run(documents, id);
+    }
+
+    /// <inheritdoc cref="PutManyAsync(IAsyncEnumerable{T}, Func{T, string}, CancellationToken)"/>
+    public Task<long> PutManyAsync(IEnumerable<T> documents, Func<T, string> id, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(documents);
+        return PutManyAsync(documents.ToAsyncEnumerable(), id, cancellationToken);
+    }
 
     /// <summary>Stores a new document under a generated id.</summary>
     /// <param name="document">A JSON object.</param>

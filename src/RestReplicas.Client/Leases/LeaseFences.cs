@@ -9,6 +9,8 @@ internal sealed class LeaseFences
 
     private readonly List<ReplicaLease> _leases = [];
 
+    public bool IsEmpty => _leases.Count == 0;
+
     public void Add(ReplicaLease lease)
     {
         if (!_leases.Contains(lease)) // a batch may name a document only once
