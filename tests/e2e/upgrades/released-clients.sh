@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# LIMIT 3000
+# LIMIT 1500
 source tests/e2e/lib.bash
 source tests/e2e/upgrades/released-clients.bash
 # Programs that were written for the newest release keep working. Its own tests of both clients stand for them.
@@ -50,6 +50,9 @@ sed -i '/unfit: 1 })/s/{ all: true,/& allowIncomplete: true,/' $project/javascri
 sed -i 's/{ until }), { restored: 0, skipped: 0,/{ until, allowIncomplete: true }), { restored: 0, skipped: 0, incomplete: true,/' \
     $project/javascript/cluster/definitions.test.mjs
 sed -i 's/{ until, all: true })).restored/{ until, all: true, allowIncomplete: true })).restored/' $project/javascript/cluster/history.test.mjs
+cp tests/e2e/upgrades/released-clients.casts.cs $project/StringCasts.cs
+sed -i 's/_items/_lines/; s/_sum/_count/; s/private readonly decimal _tax/[JsonIgnore] &/' $project/DotNet/Reading/ObjectStateTests.cs
+sed -i 's/\.RedactLoggedHeaders/.AddDefaultLogger()&/' $project/DotNet/HostingTests.cs
 while IFS='|' read -r file test reason; do
     echo "Left out: $test. ${reason:?An exception needs its reason}"
     leave_out "$file" "$test"
