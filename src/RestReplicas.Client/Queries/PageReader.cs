@@ -7,9 +7,9 @@ namespace RestReplicas.Client.Queries;
 
 /// <summary>Reads a query's matches from an offset or a cursor.</summary>
 /// <param name="query">The request with the filters and the sort.</param>
-/// <param name="shape">The parameter that selects or omits fields; null for whole documents.</param>
+/// <param name="omitted">The paths to leave out.</param>
 internal sealed class PageReader(
-    Request query, QueryParameter? shape, long offset, Func<Request, CancellationToken, Task<Response>> send, ILogger log)
+    Request query, IReadOnlyList<string> omitted, long offset, Func<Request, CancellationToken, Task<Response>> send, ILogger log)
 {
     /// <summary>The largest page that nodes return by default (<c>Documents:MaxPageSize</c>).</summary>
     public const int MaxPageSize = 1000;
@@ -111,9 +111,9 @@ internal sealed class PageReader(
         {
             yield return QueryParameter.Of("fields", ".id");
         }
-        else if (shape is not null)
+        else if (omitted is not [])
         {
-            yield return shape;
+            yield return QueryParameter.OfPaths(".omit", omitted);
         }
     }
 }

@@ -51,7 +51,9 @@ sed -i 's/{ until }), { restored: 0, skipped: 0,/{ until, allowIncomplete: true 
     $project/javascript/cluster/definitions.test.mjs
 sed -i 's/{ until, all: true })).restored/{ until, all: true, allowIncomplete: true })).restored/' $project/javascript/cluster/history.test.mjs
 cp tests/e2e/upgrades/released-clients.casts.cs $project/StringCasts.cs
-sed -i 's/_items/_lines/; s/_sum/_count/; s/private readonly decimal _tax/[JsonIgnore] &/' $project/DotNet/Reading/ObjectStateTests.cs
+sed -i -E 's/_items/_lines/; s/_sum/_count/; s/[a-z]+ readonly .* _(tax|culture|values) =/[JsonIgnore] &/' \
+    $project/DotNet/Reading/ObjectStateTests.cs
+sed -i 's/ShownNAME/NAME/' $project/DotNet/Reading/ClassGenerator.cs
 sed -i 's/\.RedactLoggedHeaders/.AddDefaultLogger()&/' $project/DotNet/HostingTests.cs
 while IFS='|' read -r file test reason; do
     echo "Left out: $test. ${reason:?An exception needs its reason}"
