@@ -26,8 +26,9 @@ public sealed class IncompletePutException : ReplicaStoreException
     public string? Id { get; }
 
     private static string Describe(long stored, string? id, Exception cause) =>
-        $"The first {stored} documents are stored. To continue, skip them. "
-        + (id is null ? cause.Message : $"The document '{id}' was refused: {cause.Message}");
+        $"The first {stored} documents are stored. " + (id is null
+            ? $"To continue, skip them. {cause.Message}"
+            : $"To continue, skip them, and correct or leave out '{id}', which was refused: {cause.Message}");
 
     private static WriteOutcome OutcomeOf(long stored, Exception cause) => cause switch
     {

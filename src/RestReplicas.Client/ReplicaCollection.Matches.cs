@@ -8,6 +8,8 @@ namespace RestReplicas.Client;
 // Reads the matches of a typed query. A node ends a page early when its time is over, so each call asks for the rest.
 public sealed partial class ReplicaCollection<T>
 {
+    internal bool SkipsUnreadable => _store.OnUnreadable is not null;
+
     internal async IAsyncEnumerable<Document<T>> List(QueryParts query, Window window, [EnumeratorCancellation] CancellationToken cancelled)
     {
         if (window.Length == 0 || await IsKnownToBeEmpty(query, cancelled).ConfigureAwait(false))
@@ -16,7 +18,7 @@ public sealed partial class ReplicaCollection<T>
         }
 
         // With OnUnreadable, skip in the client. A node's offset counts unreadable documents too, so pages would overlap.
-        var unskipped = _store.OnUnreadable is null ? 0 : window.Offset;
+        var unskipped = SkipsUnreadable ? window.Offset : 0;
         var reader = ReaderOf(query, window.Offset - unskipped);
         var wanted = window.Length + unskipped;
         var pages = wanted is null ? reader.ReadAll(cancelled) : ReadWanted();
@@ -91,7 +93,7 @@ public sealed partial class ReplicaCollection<T>
     private PageReader ReaderOf(QueryParts query, long offset, string? cursor = null)
     {
         var isChecked = cursor is not null;
-        return new(RequestFor(query), ShapeOf(query), offset, Send, _store.Logger) { Cursor = cursor };
+        return new(RequestFor(query), query.Omitted, offset, Send, _store.Logger) { Cursor = cursor };
 
         async Task<Response> Send(Request request, CancellationToken cancelled)
         {
@@ -112,7 +114,4 @@ public sealed partial class ReplicaCollection<T>
         await CheckUndecided(query with { Consistency = query.Consistency.Or(_store.Consistency) }, cancelled).ConfigureAwait(false);
         return !query.IsEmpty;
     }
-
-    /// <summary>Only a whole document shows whether it is unreadable, and has to be skipped.</summary>
-    private QueryParameter? ShapeOf(QueryParts query) => (_store.OnUnreadable is null ? query : query with { Selected = [] }).Shape;
 }

@@ -78,7 +78,7 @@ public sealed partial class ReplicaCollection<T>
             yield break;
         }
 
-        var reader = new PageReader(request, shape: null, offset: 0, SendForPart, _store.Logger);
+        var reader = new PageReader(request, omitted: [], offset: 0, SendForPart, _store.Logger);
         await foreach (var (page, answer) in reader.ReadAll(cancelled).ConfigureAwait(false))
         {
             foreach (var document in DocumentsOf(page, answer, id))

@@ -53,7 +53,7 @@ public sealed partial class ReplicaCollection<T>
     }
 
     internal Aggregation Aggregate(QueryParts query) => new(
-        query.WithoutOrder() with { Omitted = [], Selected = [] },
+        query.WithoutOrder() with { Omitted = [] },
         query.Document,
         Summarize,
         ReadValues,

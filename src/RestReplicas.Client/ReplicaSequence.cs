@@ -33,7 +33,7 @@ public class ReplicaSequence<T> : IAsyncEnumerable<Document<T>>, IJsonSequence
 
     /// <summary>
     /// Converts each document in the program. If the selector only names stored properties, as <c>d =&gt; new { d.Id, d.Value.Name }</c>
-    /// does, only their fields are transferred.
+    /// does, the fields of the other properties are not transferred.
     /// </summary>
     /// <param name="selector">The conversion.</param>
     /// <param name="selectorText">Filled in by the compiler.</param>
@@ -41,8 +41,11 @@ public class ReplicaSequence<T> : IAsyncEnumerable<Document<T>>, IJsonSequence
         Func<Document<T>, TResult> selector, [CallerArgumentExpression(nameof(selector))] string? selectorText = null)
     {
         ArgumentNullException.ThrowIfNull(selector);
-        var paths = _parts.Omitted is [] ? Selection.PathsFor(selectorText, _parts.Document) : [];
-        return new ReplicaSequence<T>(_collection, _parts with { Selected = paths }, _window).AsAsyncEnumerable().Select(selector);
+
+        // Only a whole document shows whether it is unreadable, and has to be skipped.
+        var canOmit = _parts.Omitted is [] && !_collection.SkipsUnreadable;
+        var parts = canOmit ? _parts with { Omitted = Selection.UnusedBy(selectorText, _parts.Document) } : _parts;
+        return new ReplicaSequence<T>(_collection, parts, _window).AsAsyncEnumerable().Select(selector);
     }
 
     /// <summary>Returns the same documents for LINQ's own methods, which download them, and evaluate lambdas in the program.</summary>

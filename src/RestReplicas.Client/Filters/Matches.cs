@@ -42,6 +42,8 @@ internal static class Matches
         Comparison comparison => Reduce(comparison.Meaning, isNegated, selects),
         Undecided undecided => Decide(undecided, isNegated, isSelected: selects(undecided)),
         AnyElement any => ElementMatch.Of(any.Path, Reduce(any.Element, isNegated, selects)),
+        FieldTest { Path: ".id", Operator: FilterOperator.Type or FilterOperator.Exists } ofId =>
+            Constant(ofId.Operand is "\"string\"" or "true"),
         _ => leaf,
     };
 

@@ -29,7 +29,8 @@ internal sealed class TypeState
         _rules = rules;
         var all = contract.Properties.Select(property => PropertyState.Of(property) with { Owner = contract.Type }).ToList();
         Hidden = contract.Kind == JsonTypeInfoKind.Object ? FindHidden(all) : [];
-        _unstored = FindUnstored([.. all.Select(state => state.Declaration).OfType<MemberInfo>(), .. Hidden]);
+        var storedOrMarked = all.Where(state => state.Property.Get is not null || state.IgnoreCondition is not null);
+        _unstored = FindUnstored([.. storedOrMarked.Select(state => state.Declaration).OfType<MemberInfo>(), .. Hidden]);
         Properties = all.ConvertAll(state => CheckView(DecideByDeclaration(state) ?? DecideGetter(state)));
     }
 

@@ -23,7 +23,8 @@ internal static class Unions
                 throw WriteChecks.Refusal(
                     $"The serializer cannot tell the case {TypeNames.Of(type)} of {TypeNames.Of(writing.Type)} from its other cases. For "
                     + "objects with different properties, add [JsonUnion(TypeClassifier = typeof(JsonUnionTypeStructuralClassifier))] to "
-                    + "the union. For a string beside a number, set NumberHandling to Strict. Or use a base type with [JsonDerivedType].");
+                    + "the union. For a string beside a number, add [JsonNumberHandling(JsonNumberHandling.Strict)] to the union. "
+                    + "Or use a base type with [JsonDerivedType].");
             }
 
             return written;

@@ -65,7 +65,7 @@ internal sealed class ValueChecks(Type type, TypeState state, JsonSerializerOpti
     {
         var contract = reading.GetTypeInfo(type);
         var copy = JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, contract), contract)!;
-        if (Array.Find(_unsure, member => !ComesBack(ValueOf(member, value), ValueOf(member, copy))) is not { } lost)
+        if (Array.Find(_unsure, member => !ComesBack(member, value, copy)) is not { } lost)
         {
             return null;
         }
@@ -77,6 +77,14 @@ internal sealed class ValueChecks(Type type, TypeState state, JsonSerializerOpti
             : $"{TypeNames.Of(lost.DeclaringType!)}.{lost.Name} is not stored, because {TypeNames.Of(type)} hides it with 'new'. "
                 + "Rename one of the two, or override the property. If the value need not be kept, add [JsonIgnore] to the hidden one.";
     }
+
+    /// <summary>The getter comes first, because it fills its field if that is a cache.</summary>
+    private bool ComesBack(MemberInfo member, object owner, object copy) =>
+        ComesBack(ValueOf(member, owner), ValueOf(member, copy))
+        && (member is not PropertyInfo property
+            || Declarations.FieldOf(property) is not { } field
+            || !(field.FieldType.IsValueType || field.FieldType.IsAssignableTo(typeof(IEnumerable)))
+            || ComesBack(field.GetValue(owner), field.GetValue(copy)));
 
     private bool ComesBack(object? value, object? read) =>
         Equals(value, read) || (value is not null && read is not null && TextOf(value) is { } text && text == TextOf(read));

@@ -34,9 +34,6 @@ internal sealed record QueryParts(StoredMember Document)
     /// <inheritdoc cref="QueryWriter.Ambiguity"/>
     public string? Ambiguity { get; private init; }
 
-    /// <summary>The paths of the only fields that the program reads; empty for all.</summary>
-    public IReadOnlyList<string> Selected { get; init; } = [];
-
     /// <summary>The members that totals group by or add up.</summary>
     public IReadOnlyList<UsedField> Aggregated { get; init; } = [];
 
@@ -75,14 +72,6 @@ internal sealed record QueryParts(StoredMember Document)
 
     /// <summary>Null if the query has no order.</summary>
     public QueryParameter? Sort => Order is [] ? null : QueryParameter.OfPaths("sort", [.. Order.Select(key => key.SignedPath)]);
-
-    /// <summary>The parameter that selects or omits fields; null for whole documents.</summary>
-    public QueryParameter? Shape => (Selected, Omitted) switch
-    {
-        ([_, ..], _) => QueryParameter.OfPaths("fields", Selected),
-        (_, [_, ..]) => QueryParameter.OfPaths(".omit", Omitted),
-        _ => null,
-    };
 
     private Condition Needed => SentPredicate.WithoutNeedlessNullChecks(Predicate);
 

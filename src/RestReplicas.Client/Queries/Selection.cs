@@ -7,18 +7,18 @@ using RestReplicas.Client.Objects;
 namespace RestReplicas.Client.Queries;
 
 /// <summary>
-/// Finds the fields that a selector needs. It reads the selector's source text, because an expression tree cannot have tuples,
+/// Finds the fields that a selector does not need. It reads the selector's source text, because an expression tree cannot have tuples,
 /// <c>?.</c> or statements. Whatever it does not recognize gets whole documents.
 /// </summary>
 internal static partial class Selection
 {
-    /// <summary>The most paths that a node takes in <c>fields</c>.</summary>
+    /// <summary>The most paths that a node takes in <c>omit</c>.</summary>
     private const int MaxPaths = 32;
 
     private static readonly ConditionalWeakTable<JsonTypeInfo, ConcurrentDictionary<string, string[]>> Known = [];
 
-    /// <summary>Returns the paths of the fields to transfer; none for whole documents.</summary>
-    public static string[] PathsFor(string? selector, StoredMember document) =>
+    /// <summary>Returns the paths to omit. Fields that the type lacks are kept, because they may be other spellings.</summary>
+    public static string[] UnusedBy(string? selector, StoredMember document) =>
         selector is not null && document.Contract is { Kind: JsonTypeInfoKind.Object } contract
             ? Known.GetOrCreateValue(contract).GetOrAdd(selector, _ => Find(selector, document))
             : [];
@@ -31,9 +31,14 @@ internal static partial class Selection
             return [];
         }
 
-        var needed = contract.Properties.Where(property => used.Contains(property) || IsNeededToCreate(property, contract)).ToList();
-        var paths = needed.SelectMany(SpellingsOf).Distinct().Select(document.PathOf).DefaultIfEmpty(".id").ToArray();
-        return paths.Length <= MaxPaths && ReadAlike(contract, needed, used) ? paths : [];
+        // The initializer of a property may use any parameter, and decides if the document lacks the field.
+        var canOmitParameters = Declarations.IsPositionalRecord(contract.Type) && used.TrueForAll(IsParameter);
+        var unused = contract.Properties.Except(used)
+            .Where(property => property is { IsRequired: false, IsExtensionData: false } && (canOmitParameters || !IsParameter(property)))
+            .OrderBy(property => property.PropertyType.IsValueType) // the others can be large
+            .Take(MaxPaths)
+            .ToList();
+        return ReadAlike(contract, unused, used) ? [.. unused.Select(property => document.PathOf(property.Name))] : [];
     }
 
     /// <summary>Returns null unless the selector names only automatic properties of the value, and properties of the document.</summary>
@@ -72,42 +77,37 @@ internal static partial class Selection
             Declarations.Of(property) is FieldInfo or PropertyInfo { SetMethod: null }
             || (Declarations.Of(property) is PropertyInfo { SetMethod: { } setter } && Declarations.IsGenerated(setter)));
 
-    /// <summary>A hand-written constructor may use any of its parameters. A positional record has a generated <c>Deconstruct</c>.</summary>
-    private static bool IsNeededToCreate(JsonPropertyInfo property, JsonTypeInfo contract) =>
-        property.IsRequired
-        || (property.AssociatedParameter is { IsMemberInitializer: false } && !Declarations.IsPositionalRecord(contract.Type));
+    private static bool IsParameter(JsonPropertyInfo property) => property.AssociatedParameter is { IsMemberInitializer: false };
 
-    /// <summary>A document with another spelling must be read, or refused, as it is without a selector.</summary>
-    private static string[] SpellingsOf(JsonPropertyInfo property)
-    {
-        var name = property.Name;
-        return property.Options.PropertyNameCaseInsensitive
-            ? [name, Properties.OtherNameOf(property) ?? name, name.ToUpperInvariant(), name.ToLowerInvariant()]
-            : [name];
-    }
-
-    /// <summary>Tries samples, because the initializers of a record can check or use the parameters that are left out.</summary>
-    private static bool ReadAlike(JsonTypeInfo contract, List<JsonPropertyInfo> needed, List<JsonPropertyInfo> used)
+    /// <summary>Tries samples, because no declaration shows that a record has replaced the property of a parameter.</summary>
+    private static bool ReadAlike(JsonTypeInfo contract, List<JsonPropertyInfo> unused, List<JsonPropertyInfo> used)
     {
         try
         {
-            return SampleWriter.All.All(writer =>
-            {
-                var whole = JsonNode.Parse(writer.WriteObject(contract.Properties))!.AsObject();
-                var part = new JsonObject(needed.Select(property => KeyValuePair.Create(property.Name, whole[property.Name]?.DeepClone())));
-                return UsedValuesOf(whole).SequenceEqual(UsedValuesOf(part));
-            });
+            var samples = SampleWriter.All.Select(writer => JsonNode.Parse(writer.WriteObject(contract.Properties))!.AsObject());
+            return samples.All(whole => IsAlike(whole) && used.TrueForAll(property => IsAlikeIfLacking(whole, property)));
         }
         catch (Exception error) when (error is not OutOfMemoryException) // whatever the type's constructor or converter throws
         {
             return false;
         }
 
+        bool IsAlikeIfLacking(JsonObject whole, JsonPropertyInfo property) => property.IsRequired || IsAlike(Without(whole, [property]));
+
+        bool IsAlike(JsonObject whole) => UsedValuesOf(whole).SequenceEqual(UsedValuesOf(Without(whole, unused)));
+
         List<string> UsedValuesOf(JsonObject json)
         {
             var value = JsonSerializer.Deserialize(json.ToJsonString(), contract)!;
             return used.ConvertAll(property => StoredMember.Of(property).Write(property.Get!(value)));
         }
+    }
+
+    private static JsonObject Without(JsonObject whole, List<JsonPropertyInfo> properties)
+    {
+        var part = whole.DeepClone().AsObject();
+        properties.ForEach(property => part.Remove(property.Name));
+        return part;
     }
 
     [GeneratedRegex(@"\A(static\s+)?(?<parameter>\w+)\s*=>(?<body>.*)\z", RegexOptions.ExplicitCapture | RegexOptions.Singleline)]

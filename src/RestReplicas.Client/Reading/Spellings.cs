@@ -14,6 +14,9 @@ internal sealed class Spellings
 {
     private const int MaxNameLength = 256;
 
+    private const string RepairOfBoth =
+        "It has both fields, so a rename would lose a value. Read it through Collection<JsonElement>, and put it with the right one.";
+
     private static readonly ConditionalWeakTable<JsonTypeInfo, Spellings> OfContracts = [];
 
     /// <summary>The names of the properties of all types in the documents, in any case.</summary>
@@ -88,6 +91,11 @@ internal sealed class Spellings
         return false;
     }
 
+    private static string AdviseRename(StoredMember misspelt, string path) => misspelt.CSharpPath is { } property
+        ? $"Rename it in all such documents: Where($\"{misspelt.Path}[exists]=true&{path}[exists]=false\")"
+            + $".ModifyAsync(u => u.Rename(\"{misspelt.Path}\", d => d.{property}))."
+        : "Read the document through Collection<JsonElement>, and put it with the corrected name.";
+
     private static void ThrowForThird(JsonElement json, StoredMember owner)
     {
         foreach (var (name, value, member, _) in StoredPart.AllOf(json, owner))
@@ -100,9 +108,7 @@ internal sealed class Spellings
             var inner = member with { Parent = owner, Names = [.. owner.Names, name] };
             if (member.Property is { } property && !NamesOf(property).Contains(name))
             {
-                var repair = inner.CSharpPath is { } path
-                    ? $"Rename it in all documents: Query().ModifyAsync(u => u.Rename(\"{inner.Path}\", d => d.{path}), all: true)."
-                    : "Read the document through Collection<JsonElement>, and put it with the corrected name.";
+                var repair = json.TryGetProperty(property.Name, out _) ? RepairOfBoth : AdviseRename(inner, owner.PathOf(property.Name));
                 throw new JsonException($"It has '{inner.Path}' in place of '{property.Name}', so queries would miss its value. {repair}");
             }
 

@@ -49,7 +49,9 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
         Unions.CaseOf(changed, union) is { } own && own.Type == Unions.CaseOf(stored, union)?.Type ? own : null;
 
     /// <summary>Whether a missing field reads as null, so that a null is no value that the program has set.</summary>
-    private static bool IsNullIfMissing(string name, StoredObject owner) => Samples.IsInitially(value: null, owner.Contract, name);
+    private static bool IsReadAsNull(string name, StoredObject owner, JsonElement storedOwner) =>
+        owner.PropertyOf(name) is { IsRequired: false }
+        && InitialValueOf(name, owner, storedOwner).ValueKind is JsonValueKind.Null or JsonValueKind.Undefined;
 
     /// <summary>Returns the stored entries, also by the keys that this program writes for them, such as a GUID in small letters.</summary>
     private static Dictionary<string, JsonElement> EntriesOf(JsonElement stored, StoredMember dictionary)
@@ -150,7 +152,7 @@ internal sealed class UpdateMerger(Utf8JsonWriter writer, string documentName)
         {
             var (property, before) = known.GetValueOrDefault(name);
             var after = fields.GetValueOrDefault(name);
-            if (property is not null || after.ValueKind != JsonValueKind.Null || !IsNullIfMissing(name, owner))
+            if (property is not null || after.ValueKind != JsonValueKind.Null || !IsReadAsNull(name, owner, stored))
             {
                 WriteProperty(name, before, after, property, owner, stored);
             }

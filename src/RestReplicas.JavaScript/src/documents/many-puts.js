@@ -115,11 +115,11 @@ function isBatchTooLarge(error) {
 function incompletePut(stored, cause) {
   const refusal = /** @type {Partial<api.ReplicaStoreError>} */ (cause instanceof ReplicaStoreError ? cause : {});
   const { name = 'ReplicaStoreError', statusCode, problem, id, index, holder, errors } = refusal;
-  const subject = id === undefined ? '' : `The document '${id}' was refused: `;
+  const ofDocument = id === undefined ? '.' : `, and correct or leave out '${id}', which was refused:`;
   const reason = cause instanceof Error ? cause.message : String(cause);
   const known = stored > 0 ? 'applied' : 'notApplied';
   const outcome = refusal.outcome === 'unknown' ? 'unknown' : known;
   return new ReplicaStoreError(
-    `The first ${stored} documents are stored. To continue, skip them. ${subject}${reason}`,
+    `The first ${stored} documents are stored. To continue, skip them${ofDocument} ${reason}`,
     { name, outcome, stored, statusCode, problem, id, index, holder, errors, cause });
 }

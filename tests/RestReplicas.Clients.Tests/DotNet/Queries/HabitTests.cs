@@ -62,6 +62,26 @@ public sealed class HabitTests(KeyedNode node) : MeasuredQueryTest(node), IClass
     }
 
     [Fact]
+    public async Task A_selector_gets_the_value_that_an_initializer_takes_from_another_field()
+    {
+        await Put("a", """{"name":"Ann","nick":null}""");
+        var people = Collection<Person>().Query();
+
+        Assert.Equal("Ann", await people.Select(d => d.Value.Nick).SingleAsync(Cancelled));
+        Assert.Equal("dear", await people.Select(d => d.Value.Title).SingleAsync(Cancelled));
+    }
+
+    [Fact]
+    public async Task An_id_is_a_string_that_is_never_null()
+    {
+        var all = (await FillBooks()).Query();
+
+        Assert.Equal(100, await all.CountAsync(d => d.Id != null && !string.IsNullOrEmpty(d.Id), Cancelled));
+        Assert.Equal(0, await all.CountAsync(d => d.Id == null, Cancelled));
+        Assert.Equal(10, await all.CountAsync(d => string.CompareOrdinal(d.Id, "00010") < 0, Cancelled));
+    }
+
+    [Fact]
     public async Task A_month_is_that_of_the_written_time()
     {
         var all = (await FillBooks()).Query();
@@ -78,6 +98,13 @@ public sealed class HabitTests(KeyedNode node) : MeasuredQueryTest(node), IClass
     }
 
     private Task<ReplicaCollection<Book>> FillBooks() => Fill(100, number => new Book(number, new('x', 1000), Start.AddDays(number)));
+
+    private sealed record Person(string Name, string? Nick)
+    {
+        public string? Nick { get; init; } = Nick ?? Name;
+
+        public string? Title { get; init; } = Name == "Ann" ? "dear" : null;
+    }
 
     private sealed record Book(int Pages, string Text, DateTimeOffset At)
     {

@@ -60,9 +60,12 @@ public sealed class OtherFormTests(ServedCluster cluster) : OlderDocumentTest(cl
 
         var error = await Assert.ThrowsAsync<UnreadableDocumentException>(() => Ids(products.Query()));
 
-        const string Repair = """Query().ModifyAsync(u => u.Rename("STOCK", d => d.Stock), all: true)""";
+        const string Repair = """Where($"STOCK[exists]=true&stock[exists]=false").ModifyAsync(u => u.Rename("STOCK", d => d.Stock))""";
         Assert.Contains(Repair, error.Message, StringComparison.Ordinal);
-        await products.Query().ModifyAsync(u => u.Rename("STOCK", d => d.Stock), all: true, cancellationToken: Cancelled);
+        await Assert.ThrowsAsync<UnreadableDocumentException>(async () =>
+            await products.Query().Select(d => d.Value.Stock).ToListAsync(Cancelled));
+        await products.Where($"STOCK[exists]=true&stock[exists]=false")
+            .ModifyAsync(u => u.Rename("STOCK", d => d.Stock), cancellationToken: Cancelled);
         Assert.Equal("0", await Ids(products.Where(p => p.Stock == 7)));
     }
 

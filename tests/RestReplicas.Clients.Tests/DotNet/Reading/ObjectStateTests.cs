@@ -21,6 +21,8 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
         { "flags", "Rights.IsBanned may depend on the private '_bits'" },
         { "bag", "Bag.ApprovedBy may depend on the private '_values'" },
         { "lazy", "LazyId.Id has its value in the private '_id'" },
+        { "unread", "Login.HasPassword may depend on the private '_password'" },
+        { "zero", "Offer.Discount has its value in the private '_discount'" },
         { "differs", "Masked.Card differs from the field '_card'" },
         { "hidden", "Payment.Amount is not stored, because Refund hides it" },
         { "builder", "StringBuilder.*JsonConverter" },
@@ -76,6 +78,8 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
             "flags" => RefuseAllWrites(new Rights()),
             "bag" => RefuseAllWrites(new Bag()),
             "lazy" => RefuseAllWrites(new LazyId()),
+            "unread" => RefuseAllWrites(new Login { Password = "x" }),
+            "zero" => RefuseAllWrites(new Offer().Grant(0)),
             "differs" => RefuseAllWrites(new Masked("4242")),
             "hidden" => RefuseAllWrites(new Refund(7)),
             "builder" => RefuseAllWrites(new StringBuilder("tea")),
@@ -286,6 +290,32 @@ public sealed class ObjectStateTests(ServedCluster cluster) : OlderDocumentTest(
         public Refund(decimal paid) => base.Amount = paid;
 
         public new string Amount { get; set; } = "all";
+    }
+
+    private sealed class Login
+    {
+        private string? _password;
+
+        public string Name { get; set; } = "";
+
+        public string? Password { private get => _password; set => _password = value; }
+
+        public bool HasPassword => Password is not null && _password != "";
+    }
+
+    private sealed class Offer
+    {
+        private decimal? _discount;
+
+        public string Name { get; set; } = "";
+
+        public decimal Discount => _discount ?? 0;
+
+        public Offer Grant(decimal discount)
+        {
+            _discount = discount;
+            return this;
+        }
     }
 
     private sealed class Masked

@@ -70,6 +70,22 @@ public sealed class ReadableResultTests(ServedCluster cluster) : OlderDocumentTe
         Assert.Equal(["""{"name":"Anna","phone":"555"}""", """{"name":"Bo","phone":"777"}"""], await Stored());
     }
 
+    [Fact]
+    public async Task An_update_stores_a_null_that_replaces_an_initial_value()
+    {
+        using var store = new ReplicaStore(Nodes);
+        await Put("0", """{"tier":"gold"}""");
+
+        await store.Collection<Guest>(Name).UpdateAsync("0", guest => guest with { Perk = null }, Cancelled);
+
+        Assert.Equal(["""{"tier":"gold","perk":null}"""], await Stored());
+    }
+
+    private sealed record Guest(string Tier)
+    {
+        public string? Perk { get; init; } = Tier == "gold" ? "lounge" : null;
+    }
+
     private sealed record Counter(int Count);
 
     private sealed record Contact(string Name, string? Phone);
