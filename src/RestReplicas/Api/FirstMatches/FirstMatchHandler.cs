@@ -118,7 +118,9 @@ public sealed class FirstMatchHandler(
             return (list, null, Problems.InvalidQuery(fault));
         }
 
-        return (list, new FirstMatchUpdate(list.Query, patch!, patcher) { CheckSort = CheckSort }, null);
+        return (list, new FirstMatchUpdate(list.Query, patch!, patcher) { CheckSort = CheckSort, FindHint = FindHint }, null);
+
+        string? FindHint(QueryResult.Page matches) => matches.Items is [] ? null : QueryHints.OfItems(list, matches, reader);
 
         DocumentRefusal.Unclear? CheckSort(QueryResult.Page matches, QueryLimits timed) =>
             new QueryCheck(list, matches.Cost, timed, reader).OfSort(matches.Items) is { } refusal ? new("sort", refusal.Detail) : null;

@@ -23,7 +23,7 @@ internal sealed record FirstMatchRequest(FirstMatchWriter Writer, FirstMatchUpda
     {
         var collection = Update.Query.Collection;
         var id = result.Id!;
-        var body = new UpdatedBody(id, result.At.ToString());
+        var body = new UpdatedBody(id, result.At.ToString()) { Hint = Update.Hint };
         body = Update.Write.ReadWritten(new(collection, id), result.At) is not { } written ? body with { Hint = GoneHint } : body with
         {
             UpdatedAt = Rfc3339.Of(written.UpdatedAt),
@@ -71,7 +71,7 @@ public sealed record UpdatedBody(string Id, string Version)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public object? Document { get; init; }
 
-    /// <summary>Why the document is missing; otherwise null.</summary>
+    /// <summary>Why the document is missing, or a likely mistake, such as a misspelt sort; otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Hint { get; init; }
 }

@@ -33,6 +33,7 @@ internal sealed class FirstMatchSearch(
             return new([], refusal);
         }
 
+        update.Hint = free is QueryResult.Page found ? update.FindHint(found) : null;
         _firstSkipped = null;
         Array.ForEach(skipped, Skip);
         if (free is QueryResult.Page { Items: [var first, ..] } matches && IsAheadOfSkipped(first) && IsClaimOf(first))

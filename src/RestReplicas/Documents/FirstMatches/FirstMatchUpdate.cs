@@ -22,6 +22,12 @@ public sealed class FirstMatchUpdate(DocumentQuery query, TargetedPatch template
     /// <summary>Returns a refusal if the matches show a mistake in the sort. It gets the limits for further searches.</summary>
     public Func<QueryResult.Page, QueryLimits, DocumentRefusal.Unclear?> CheckSort { get; init; } = (_, _) => null;
 
+    /// <summary>Returns the hint that a list of these matches would have; null if there is none.</summary>
+    public Func<QueryResult.Page, string?> FindHint { get; init; } = _ => null;
+
+    /// <summary>The hint of the latest search.</summary>
+    public string? Hint { get; internal set; }
+
     internal DocumentPatch Try(Candidate candidate) => Try(candidate.Document.Id, candidate.Bound);
 
     internal DocumentPatch Try(string id, OrderBound? bound)

@@ -25,6 +25,16 @@ public sealed class ChosenMatchTests(WebNodeFixture fixture) : IClassFixture<Web
     }
 
     [Fact]
+    public async Task A_misspelt_sort_gets_the_hint_of_a_list()
+    {
+        (await Node.Put($"/v1/{_c}/a", """{"priority":1}""")).Is(201);
+
+        var taken = (await Node.Update(_c, """{"where":{},"sort":"-priorty","update":{"$set":{"taken":true}}}""")).Is(200);
+
+        Assert.Contains("They have 'priority'", taken.Field("hint"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_sort_by_a_name_in_another_style_is_refused_before_a_document_is_changed()
     {
         await Node.Fill(_c, 1, UpdateRequests.Job(1));

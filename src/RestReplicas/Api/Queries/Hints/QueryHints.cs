@@ -52,7 +52,7 @@ internal static class QueryHints
     }
 
     /// <summary>Returns a hint about the paths in 'sort', 'fields' and 'omit' that no document has.</summary>
-    private static string? OfItems(QueryRequest list, QueryResult.Page page, DocumentReader reader)
+    public static string? OfItems(QueryRequest list, QueryResult.Page page, DocumentReader reader)
     {
         var shown = new DocumentSample(page.Items);
         var paths = list.Query.Order.Paths.Select(by => by.Path).Concat(list.Fields ?? list.Omitted?.Paths ?? []);
