@@ -24,6 +24,7 @@ using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Documents.Erasures;
 using RestReplicas.Documents.FirstMatches;
+using RestReplicas.Documents.Guard;
 using RestReplicas.Documents.History;
 using RestReplicas.Documents.Locks;
 using RestReplicas.Documents.Maintenance;
@@ -99,6 +100,7 @@ public static class ApiRegistration
             .AddSingleton<DocumentPatcher>()
             .AddSingleton<FirstMatchWriter>()
             .AddSingleton<ClusterClock>()
+            .AddSingleton<RuleRunner>()
             .AddSingleton<VersionFinder>()
             .AddSingleton<ErasureWriter>()
             .AddSingleton<RestorePointWaiter>()

@@ -36,30 +36,9 @@ public sealed class WritePreparer(Node node, SchemaChecker schemas, IgnoredArray
             var bytes = computed.Changes.OfType<Change.Put>().Sum(put => put.Body.Length);
             return reserve(bytes) ? computed : Computation.Of(new DocumentRefusal.Overloaded());
         }
-        catch (NoTurnException)
+        catch (Exception e) when (ReadFailures.IsRefusal(e))
         {
-            return Computation.Of(new WriteResult.TooSlow());
-        }
-        catch (DamagedStateException e)
-        {
-            node.ReportDamage(e.Damage);
-            return Computation.Of(new WriteResult.NotLeader());
-        }
-        catch (WorkBudgetException)
-        {
-            return Computation.Of(new DocumentRefusal.TooMuchWork());
-        }
-        catch (HistoryGoneException e)
-        {
-            return Computation.Of(new DocumentRefusal.HistoryGone(e.First));
-        }
-        catch (HistoryGapException e)
-        {
-            return Computation.Of(new DocumentRefusal.NotStored(e.Gap));
-        }
-        catch (RefusedQueryException e)
-        {
-            return Computation.Of(new DocumentRefusal.Unclear(e.Parameter, e.Message));
+            return Computation.Of(ReadFailures.ToRefusal(e, node));
         }
     }
 

@@ -133,7 +133,14 @@ public static class BulkChangeDocs
 /// <param name="Limit">The maximum number of documents.</param>
 /// <param name="Cursor">'next' of the previous response. The filter must be the same.</param>
 /// <param name="All">Confirms that all documents may be selected, by a filter or because there is none.</param>
-public sealed record DeleteQuery(object? Where = null, string? Filters = null, int? Limit = null, string? Cursor = null, bool? All = null);
+/// <param name="Declared">Fields that are no typing errors. Beside a condition that narrows, they may be missing everywhere.</param>
+public sealed record DeleteQuery(
+    object? Where = null,
+    string? Filters = null,
+    int? Limit = null,
+    string? Cursor = null,
+    bool? All = null,
+    IReadOnlyList<string>? Declared = null);
 
 /// <summary>The documents to patch, and either a patch or an update.</summary>
 /// <param name="Patch">An object is merged (RFC 7396), an array is a JSON Patch (RFC 6902), also with increment.</param>
@@ -145,6 +152,7 @@ public sealed record DeleteQuery(object? Where = null, string? Filters = null, i
 /// <param name="All">Confirms that all documents may be selected, by a filter or because there is none.</param>
 /// <param name="Update">In place of 'patch': operators in MongoDB's language, such as $set, $inc, $push and $pull.</param>
 /// <param name="ArrayFilters">For an update: the elements that each $[name] in its paths stands for.</param>
+/// <param name="Declared">Fields that are no typing errors. Beside a condition that narrows, they may be missing everywhere.</param>
 public sealed record PatchQuery(
     JsonElement? Patch = null,
     object? Where = null,
@@ -154,4 +162,5 @@ public sealed record PatchQuery(
     string? Cursor = null,
     bool? All = null,
     object? Update = null,
-    IReadOnlyList<object>? ArrayFilters = null);
+    IReadOnlyList<object>? ArrayFilters = null,
+    IReadOnlyList<string>? Declared = null);

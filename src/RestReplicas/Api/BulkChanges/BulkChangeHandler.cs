@@ -149,6 +149,7 @@ public sealed class BulkChangeHandler(
         var conditions = WriteConditions.Read(query, options);
         var meansAll = MeansAll(query);
         var isLimited = query.Text("limit") is not null;
+        var declared = DeclaredFields.Read(query);
         if (await bodies.Parse(context, query, () => QueryRequest.Read(query, collection, limits), parsed => parsed.Where) is not { } list)
         {
             return query.Finish()!;
@@ -189,11 +190,12 @@ public sealed class BulkChangeHandler(
                 + "and the same 'expires'. Without a cursor, a patch is applied to the earlier parts again.");
         }
 
-        var guard = new BulkChangeGuard(list, meansAll, operation as BulkPatch, reader) { IsLimited = isLimited };
+        var rules = new ChangeRules(list, meansAll, operation as BulkPatch, reader) { IsLimited = isLimited, Declared = declared };
         var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
         {
             MustFinish = !isLimited && !list.AcceptsPart(context.Request),
-            JudgeFilters = guard.Judge,
+            AcceptsPart = list.AcceptsPart(context.Request),
+            ListRules = rules.List,
             PatchHash = patchHash,
         };
         var write = new BulkChangeRequest(bulkChanges, new BulkChangeProgress(bulkChange), list.QueryKey, conditions with { Key = key });

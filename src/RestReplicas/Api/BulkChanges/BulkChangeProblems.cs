@@ -8,6 +8,8 @@ internal static class BulkChangeProblems
 {
     public const string OutOfTime = "The time was too short: allow more milliseconds with timeout in the URL, such as timeout=60000.";
 
+    public const string StillJudging = $"The guard is still searching for a document that shows a mistake in the filters. {OutOfTime}";
+
     private const string PatchThemAlone = "Correct and patch them alone: a new request for all matches would patch the others again.";
 
     public static string HowToContinue(bool byKey) => byKey

@@ -29,7 +29,7 @@ public sealed record BulkChangeRequest(
     public override bool MayHaveWritten => Progress.Counts.Changed > 0;
 
     /// <summary>Whether the change has met no document that it would change, or has left out.</summary>
-    public bool HasNoMatch => Progress.BulkChange.Query.After is null && Progress.Counts == default;
+    public bool HasNoMatch => Progress is { BulkChange.Query.After: null, Guard: null } && Progress.Counts == default;
 
     private bool ContinuesByKey => Conditions.Key is { Hash.IsRelays: false } && Progress.Record is not null;
 
@@ -57,6 +57,7 @@ public sealed record BulkChangeRequest(
         return Progress switch
         {
             { HasUnknownAttempt: true } => response.FailWith(BulkChangeProblems.UnknownAttempt(Progress.Name)),
+            { Guard: not null, BulkChange.AcceptsPart: false } => response.FailWith(Unfinished(BulkChangeProblems.StillJudging)),
             { BulkChange.MustFinish: false } => response,
             { IsFinished: false } => response.FailWith(Unfinished(ExplainEnd())),
             _ when LeftOut > 0 => response.FailWith(BulkChangeProblems.Incomplete(LeftOut, ToBody()) with { Replayed = Progress.IsReplay }),

@@ -12,6 +12,9 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
 {
     private static readonly byte[][] CapitalBooleans = [ValueKey.OfString("True"u8), ValueKey.OfString("False"u8)];
 
+    /// <summary>The path of the outermost array whose elements the condition is about; otherwise its own.</summary>
+    public FieldPath Outermost { get; private init; } = Field.Path.Plain;
+
     /// <summary>Whether the condition is a <c>$ne</c> or a <c>$nin</c>.</summary>
     public bool IsExclusion { get; private init; }
 
@@ -89,7 +92,9 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
             Filter.AnyOf(var parts) => parts.SelectMany(part => In(part, isNegated, above, patched)),
             Filter.Negation(var part) => In(part, !isNegated, above, patched),
             Filter.Field { Test: ValueTest.AnyElement element } field =>
-                In(element.Filter, isNegated, [.. above, .. field.Path.Names], patched).Prepend(Of(field, isNegated, above, patched)),
+                In(element.Filter, isNegated, [.. above, .. field.Path.Names], patched)
+                    .Select(inner => inner with { Outermost = field.Inside(above).Path.Plain })
+                    .Prepend(Of(field, isNegated, above, patched)),
             Filter.Field field => [Of(field, isNegated, above, patched)],
             _ => [],
         };

@@ -4,19 +4,19 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Api.BulkChanges;
 
 /// <summary>
-/// Tells which values a patch stores, by applying it to one document. A migration excludes these values, so that it can be repeated, and no
-/// document needs to have their kind yet.
+/// Tells which values a patch stores. A migration excludes these values, so that it can be repeated, and no document needs to have their
+/// kind yet.
 /// </summary>
 /// <param name="patch">Null for other changes.</param>
-/// <param name="firstMatch">Null if none was found yet.</param>
-internal sealed class PatchedValues(BulkPatch? patch, StoredDocument? firstMatch)
+internal sealed class PatchedValues(BulkPatch? patch)
 {
     /// <summary>A longer list is judged as a whole, because each value takes a search of the document.</summary>
     private const int MaxValues = 32;
 
     private static readonly StoredDocument Empty = new(Id: "", Version: default, UpdatedAt: 0, [.. "{}"u8]);
 
-    private readonly Lazy<StoredDocument?> _patched = new(() => patch?.Try(firstMatch ?? Empty) ?? patch?.Try(Empty));
+    private readonly Lazy<StoredDocument?> _patched =
+        new(() => patch is null ? null : patch.Try(Empty) ?? Empty with { Body = patch.Patch.Constants() });
 
     /// <summary>Returns the test of an exclusion without the values that the patch stores.</summary>
     public ValueTest RemoveFrom(Filter.Field exclusion) => exclusion.Test switch

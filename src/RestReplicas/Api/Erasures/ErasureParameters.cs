@@ -1,7 +1,7 @@
 using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Queries.Requests;
-using RestReplicas.Documents.Erasures;
+using RestReplicas.Documents.Guard;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.Erasures;
@@ -21,9 +21,5 @@ internal sealed record ErasureParameters(QueryRequest List, bool IsPreview, bool
         return QueryRequest.Read(query, collection, limits) is { } list ? new(list, isPreview, meansAll, cursor) : null;
     }
 
-    public GuardedQuery ToSearch(DocumentReader reader)
-    {
-        var guard = new BulkChangeGuard(List, MeansAll, patch: null, reader);
-        return new GuardedQuery(List.Query, guard.Judge);
-    }
+    public GuardedQuery ToSearch(DocumentReader reader) => new(List.Query, new ChangeRules(List, MeansAll, patch: null, reader).List);
 }

@@ -11,9 +11,11 @@ using RestReplicas.Api.Queries.Requests;
 using RestReplicas.Common;
 using RestReplicas.Documents;
 using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.Guard;
 using RestReplicas.Documents.History;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
+using RestReplicas.Scheduling;
 using RestReplicas.Storage.Reader;
 
 namespace RestReplicas.Api.History;
@@ -29,6 +31,7 @@ public sealed class RestoreHandler(
     DocumentReader reader,
     BulkChangeReader bulkChangeReader,
     BulkChangeWriter bulkChangeWriter,
+    RuleRunner guard,
     RestorePointWaiter restorePoints,
     RestorePointFinder finder,
     Admission admission,
@@ -75,11 +78,12 @@ public sealed class RestoreHandler(
 
         var maxDocuments = isLimited || isPreview ? list.Query.Limits.Documents : int.MaxValue;
         var past = list.Query with { IncludesExpired = scope.UndoesWrites, ChangedBy = scope.Request };
-        var guard = new BulkChangeGuard(list, meansAll, patch: null, reader) { IsLimited = isLimited };
+        var rules = new ChangeRules(list, meansAll, patch: null, reader) { IsLimited = isLimited };
         var bulkChange = new BulkChange(past, new BulkRestore(scope, node, reader, restorePoints), maxDocuments)
         {
             MustFinish = !list.AcceptsPart(context.Request) && (isPreview || !isLimited),
-            JudgeFilters = guard.Judge,
+            AcceptsPart = list.AcceptsPart(context.Request),
+            ListRules = rules.List,
         };
         var answer = isPreview
             ? await Preview(list, bulkChange, conditions.Timeout, context)
@@ -138,6 +142,11 @@ public sealed class RestoreHandler(
                 return (default, Explain(notFinal));
             }
 
+            if (list.Query.After is null && await Judge(bulkChange, admission.ClientOf(context), deadline) is { } mistake)
+            {
+                return (default, mistake);
+            }
+
             if (admission.Hold(context, Resource.Lists) is { } full)
             {
                 return (default, full);
@@ -155,6 +164,14 @@ public sealed class RestoreHandler(
             return (reader.Applied, Answer(list, bulkChange, preview, context));
         }
     }
+
+    private async ValueTask<Problem?> Judge(BulkChange bulkChange, ClientId client, Deadline deadline) =>
+        await guard.Judge(client, bulkChange.Guarded, GuardPlace.Start, deadline) switch
+        {
+            Verdict.Refused(var parameter, var detail) => Problems.InvalidRequest(parameter, detail),
+            Verdict.Passed => null,
+            _ => StopHints.Refuse("The guard has not finished its search", QueryStop.Time, bulkChange.Query, reader),
+        };
 
     private IResult Answer(QueryRequest list, BulkChange bulkChange, BulkChangePreview preview, HttpContext context)
     {

@@ -2,6 +2,7 @@ using RestReplicas.Api.Erasures;
 using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Common;
 using RestReplicas.Documents.Erasures;
+using RestReplicas.Documents.Guard;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers.Headers;
 using RestReplicas.Scheduling;

@@ -1,3 +1,5 @@
+using RestReplicas.Documents.Guard;
+
 namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>The documents that match filters, and what is done to each of them.</summary>
@@ -6,10 +8,15 @@ namespace RestReplicas.Documents.BulkChanges;
 public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, int MaxDocuments)
 {
     /// <summary>
-    /// Returns a refusal if the filters do not fit the stored values; otherwise null. It is called before a request changes a document
-    /// or returns a cursor, until the change has made a step. A change may remove the values that the filters fitted.
+    /// The mistakes that the filters may have. They are judged once, before the first step, because a change may remove the values that
+    /// the filters fitted.
     /// </summary>
-    public Func<GuardSample, ValueTask<DocumentRefusal.Unclear?>> JudgeFilters { get; init; } = _ => default;
+    public Func<IReadOnlyList<Rule>> ListRules { get; init; } = () => [];
+
+    public GuardedQuery Guarded => new(Query, ListRules);
+
+    /// <summary>Whether the client follows cursors, so that a response may end before the guard has.</summary>
+    public bool AcceptsPart { get; init; }
 
     /// <summary>Whether the client has not asked for parts, so that the request fails unless it does all that was asked.</summary>
     public bool MustFinish { get; init; }

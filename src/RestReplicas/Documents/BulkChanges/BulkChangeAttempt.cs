@@ -1,4 +1,5 @@
 using RestReplicas.Common;
+using RestReplicas.Documents.Guard;
 using RestReplicas.Model.Json;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
@@ -7,7 +8,13 @@ namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>One attempt of a request on one leader. The methods that write return null, or the result that ends the attempt.</summary>
 internal sealed class BulkChangeAttempt(
-    INodeView node, DocumentWriter writer, WriteAttempt attempt, BulkChangeProgress progress, StepLedger ledger, StepPrefetcher steps)
+    Node node,
+    DocumentWriter writer,
+    RuleRunner guard,
+    WriteAttempt attempt,
+    BulkChangeProgress progress,
+    StepLedger ledger,
+    StepPrefetcher steps)
 {
     /// <summary>Whether this attempt has passed a document, even without changing it.</summary>
     private bool _hasMoved;
@@ -81,7 +88,7 @@ internal sealed class BulkChangeAttempt(
         while (!progress.IsFinished && progress.Missing > 0)
         {
             attempt.Caller.Revoked.ThrowIfCancellationRequested();
-            bounds = bounds with { After = progress.Position, MaxDocuments = progress.Missing, IsFirst = progress.Name is null };
+            bounds = bounds with { After = progress.Position, MaxDocuments = progress.Missing };
             var failure = await WriteStep(bounds, reserve);
             if (failure is not null && IsOvertaken(failure))
             {
@@ -89,7 +96,7 @@ internal sealed class BulkChangeAttempt(
                 failure = await ledger.CatchUp(attempt);
             }
 
-            if (failure is not null || lastStart.IsOver)
+            if (failure is not null || lastStart.IsOver || progress.Guard is not null)
             {
                 return failure;
             }
@@ -111,8 +118,17 @@ internal sealed class BulkChangeAttempt(
             Kind = CommandKind.BulkChange,
             FirstStep = progress.Name?.First,
         };
-        var result = await writer.FindEarlierOutcome(attempt with { Key = ledger.NextKey })
-            ?? await writer.ComputeAndWrite(ofStep, write, reserve);
+        var earlier = await writer.FindEarlierOutcome(attempt with { Key = ledger.NextKey });
+        if (earlier is null && progress.Guard is { } place)
+        {
+            var obstacle = await Judge(place);
+            if (obstacle is not null || progress.Guard is not null)
+            {
+                return obstacle;
+            }
+        }
+
+        var result = earlier ?? await writer.ComputeAndWrite(ofStep, write, reserve);
         if (OutcomeOf(result) is not Outcome.Done)
         {
             return result;
@@ -138,6 +154,34 @@ internal sealed class BulkChangeAttempt(
         }
 
         return finalChanges is [] ? null : await Finish(finalChanges);
+    }
+
+    /// <summary>Runs the guard, or a part of it. The rest of the time is for storing its place, or for the first step.</summary>
+    private async ValueTask<WriteResult?> Judge(GuardPlace start)
+    {
+        Verdict verdict;
+        try
+        {
+            var deadline = Deadline.After(attempt.Deadline.Remaining * 2 / 3);
+            verdict = await guard.Judge(attempt.Caller.Client, progress.BulkChange.Guarded, start, deadline);
+        }
+        catch (Exception e) when (ReadFailures.IsRefusal(e))
+        {
+            return ReadFailures.ToRefusal(e, node);
+        }
+
+        switch (verdict)
+        {
+            case Verdict.Refused(var parameter, var detail):
+                return new DocumentRefusal.Unclear(parameter, detail);
+            case Verdict.Unfinished(var place):
+                var next = progress.WhileJudging(place);
+                var hasMoved = place != start with { Rules = place.Rules };
+                return hasMoved && ledger.AdvanceTo(next) is not null ? await WriteProgress(next) : new WriteResult.TooSlow();
+            default:
+                progress.Guard = null;
+                return null;
+        }
     }
 
     private async ValueTask<WriteResult?> Finish(IReadOnlyList<Change> finalChanges)

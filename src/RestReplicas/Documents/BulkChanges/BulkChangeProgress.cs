@@ -1,3 +1,5 @@
+using RestReplicas.Common;
+using RestReplicas.Documents.Guard;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.BulkChanges;
 
@@ -8,6 +10,9 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
 {
     /// <summary>A valid id, for a cursor that no document precedes.</summary>
     private const string AnyId = "0";
+
+    /// <summary>In the place of a record, the guard's place follows this byte, which no id has.</summary>
+    private const byte BeforeGuard = byte.MaxValue;
 
     private QueryPosition _position = bulkChange.Start;
 
@@ -36,6 +41,9 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     public RecordVersion? Record { get; internal set; }
 
     public bool IsFinished => Total.IsFinished;
+
+    /// <summary>Where the guard continues; null if it has passed the change.</summary>
+    public GuardPlace? Guard { get; internal set; }
 
     /// <summary>Whether only other attempts have advanced the change since the request's cursor.</summary>
     public bool IsReplay { get; private set; }
@@ -74,6 +82,7 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         Search.ForgetCandidates();
         _position = bulkChange.Start;
         Total = StartOf(bulkChange);
+        Guard = Name is null ? GuardPlace.Start : null;
         _own = Tally.None;
         Record = null;
         IsReplay = false;
@@ -89,6 +98,14 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
         Counts = Total.Counts.Add(step.Tally.Counts),
         IsFinished = isFinished,
     };
+
+    /// <summary>Returns the progress of a change whose guard has not finished.</summary>
+    internal BulkProgress WhileJudging(GuardPlace guard)
+    {
+        var place = new ByteWriter();
+        guard.Write(place);
+        return Total with { Place = (byte[])[.. Encoding.UTF8.GetBytes(_position.Id), BeforeGuard, .. place.Written.Span] };
+    }
 
     /// <summary>Counts a step of this attempt.</summary>
     /// <param name="entry">The position of the step's entry, if it has changed documents.</param>
@@ -115,7 +132,10 @@ public sealed class BulkChangeProgress(BulkChange bulkChange)
     internal void ContinueFrom(BulkRecord record, WriteResult result)
     {
         IsReplay |= Record is null && record.Version != bulkChange.Start.Record?.Version;
-        _position = new QueryPosition([], Encoding.UTF8.GetString(record.Progress.Place.Span));
+        var place = record.Progress.Place;
+        var end = place.Span.IndexOf(BeforeGuard);
+        _position = new QueryPosition([], Encoding.UTF8.GetString(end < 0 ? place.Span : place.Span[..end]));
+        Guard = end < 0 ? null : GuardPlace.Read(new ByteReader(place[(end + 1)..]));
         Total = record.Progress;
         Record = record.Version;
         LatestResult = result;

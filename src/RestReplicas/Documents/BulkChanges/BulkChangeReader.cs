@@ -29,11 +29,6 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
             {
                 var page = await queries.RunOnce(
                     client, bounds.Deadline, pause => FindMatches(client, bulkChange, bounds, builder, pause));
-                if (await Judge(client, bulkChange, bounds, page) is { } refusal)
-                {
-                    return (null, refusal);
-                }
-
                 if (await scheduler.Writes.Run(client, bounds.Deadline, () => builder.Add(page)))
                 {
                     return (builder.Step, null);
@@ -60,8 +55,7 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
         };
         do
         {
-            var isFirst = preview.Missing == bulkChange.MaxDocuments && bulkChange.Query.After is null;
-            var ofStep = bounds with { After = preview.Next!, MaxDocuments = preview.Missing, IsFirst = isFirst };
+            var ofStep = bounds with { After = preview.Next!, MaxDocuments = preview.Missing };
             var (step, refusal) = await Read(client, bulkChange, ofStep);
             if (step is null)
             {
@@ -77,12 +71,6 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
     }
 
     internal static TimeSpan TimeToRead(Deadline deadline, TimeSpan most) => deadline.AtMost(most * PagesInTimeout) / PagesInTimeout;
-
-    /// <summary>An empty page is judged, too, unless it is the last: then the filters select nothing, and no cursor continues.</summary>
-    private ValueTask<DocumentRefusal.Unclear?> Judge(ClientId client, BulkChange bulkChange, StepBounds bounds, QueryResult.Page page) =>
-        bounds.IsFirst && page is not { Items: [], Next: null }
-            ? bulkChange.JudgeFilters(new GuardSample(reader, queries, client, bulkChange.Query, page, bounds.Deadline))
-            : default;
 
     private QueryResult.Page FindMatches(ClientId client, BulkChange bulkChange, StepBounds bounds, StepBuilder builder, QueryPause pause)
     {
@@ -104,9 +92,6 @@ public sealed class BulkChangeReader(DocumentReader reader, Scheduler scheduler,
 /// <param name="Deadline">The request's deadline.</param>
 public sealed record StepBounds(QueryPosition After, int MaxDocuments, WorkBudget Work, Deadline Deadline)
 {
-    /// <summary>Whether nothing was changed yet, so that the filters are judged (<see cref="BulkChange.JudgeFilters"/>).</summary>
-    public bool IsFirst { get; init; }
-
     public MatchSearch Search { get; init; } = new();
 
     /// <summary>For a preview: the documents of earlier steps, which count as written.</summary>

@@ -1,3 +1,4 @@
+using RestReplicas.Documents.Guard;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.Reader;
@@ -6,7 +7,7 @@ namespace RestReplicas.Documents.BulkChanges;
 
 /// <summary>Changes the documents of a bulk change in the order of their ids, in atomic steps (PROTOCOL.md, Bulk changes).</summary>
 public sealed class BulkChangeWriter(
-    Node node, DocumentWriter writer, DocumentReader documents, BulkChangeReader reader, DocumentOptions limits)
+    Node node, DocumentWriter writer, DocumentReader documents, BulkChangeReader reader, RuleRunner guard, DocumentOptions limits)
 {
     /// <summary>
     /// Makes one attempt. If it ends early after some steps, the result is that of the latest step, and the client continues at
@@ -37,7 +38,7 @@ public sealed class BulkChangeWriter(
             ? new RecordLedger(node, documents, progress, key)
             : new KeyLedger(progress, key);
         await using var steps = new StepPrefetcher(reader, bulkChange);
-        return await new BulkChangeAttempt(node, writer, attempt, progress, ledger, steps).Run(limits, reserve);
+        return await new BulkChangeAttempt(node, writer, guard, attempt, progress, ledger, steps).Run(limits, reserve);
     }
 
     /// <summary>With a cursor that leads to no record, a client's key stands for a new request, which begins at that cursor.</summary>

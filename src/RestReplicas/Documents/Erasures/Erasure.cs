@@ -1,3 +1,4 @@
+using RestReplicas.Documents.Guard;
 using RestReplicas.Replication.Pending;
 using RestReplicas.Storage.BulkChanges;
 

@@ -1,5 +1,5 @@
 using RestReplicas.Common;
-using RestReplicas.Documents.BulkChanges;
+using RestReplicas.Documents.Guard;
 using RestReplicas.Replication;
 using RestReplicas.Replication.Peers;
 using RestReplicas.Replication.Peers.Headers;
@@ -12,7 +12,7 @@ using RestReplicas.Storage.Rows;
 namespace RestReplicas.Documents.Erasures;
 
 /// <summary>Searches the versions of all nodes, because each node trims its own history and log.</summary>
-public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader reader, QueryRunner queries)
+public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader reader, QueryRunner queries, RuleRunner guard)
 {
     internal const int StepDocuments = 200;
 
@@ -29,7 +29,7 @@ public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader re
         {
             var (page, versions) = await queries.RunOnce(client, deadline, pause =>
                 reader.SearchVersions(search.Query with { Limits = PageLimits with { Pause = pause } }, question.After));
-            return page.Matches is [] ? page : page with { Refusal = await Guard(client, search, versions, question.IsFirst, deadline) };
+            return page.Matches is [] || !question.IsFirst ? page : page with { Refusal = await Judge(client, search, versions, deadline) };
         }
         catch (RefusedQueryException e)
         {
@@ -73,13 +73,13 @@ public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader re
         };
     }
 
-    /// <summary>Judges the filters by the matching versions and the current documents.</summary>
-    private async ValueTask<RefusedFilter?> Guard(
-        ClientId client, GuardedQuery search, IReadOnlyList<StoredDocument> versions, bool isFirst, Deadline deadline)
-    {
-        var matches = new QueryResult.Page(versions, Next: new QueryPosition([], ""), new QueryCost(Rows: 0, Index: null));
-        var sample = new GuardSample(reader, queries, client, search.Query, matches, deadline);
-        var refusal = isFirst ? await search.Judge(sample) : null;
-        return refusal is var (parameter, why) ? new RefusedFilter(parameter, why) : null;
-    }
+    /// <summary>Judges by the first matching versions and all current documents. Their content never leaves this node.</summary>
+    private async ValueTask<RefusedFilter?> Judge(
+        ClientId client, GuardedQuery search, IReadOnlyList<StoredDocument> versions, Deadline deadline) =>
+        await guard.Judge(client, search, GuardPlace.Start, deadline, versions) switch
+        {
+            Verdict.Refused(var parameter, var detail) => new RefusedFilter(parameter, detail),
+            Verdict.Passed => null,
+            _ => throw new NoTurnException(),
+        };
 }

@@ -11,6 +11,14 @@ public abstract record Patch
     /// <summary>The patch that changes nothing.</summary>
     public static readonly Patch None = new Operations([]);
 
+    /// <summary>The names of the paths from which the patch moves or copies values.</summary>
+    public IEnumerable<IReadOnlyList<string>> Sources => this switch
+    {
+        Operations patch => WrittenPaths.SourcesOf(patch.Made),
+        Update update => WrittenPaths.SourcesOf(update.Preparation.Fills).Concat(WrittenPaths.SourcesOf(update.Tree.Operations)),
+        _ => [],
+    };
+
     public sealed record Merge(EditableValue Value) : Patch;
 
     public sealed record Operations(IReadOnlyList<PatchOperation> Made) : Patch;
@@ -97,10 +105,25 @@ public abstract record Patch
     public bool Sets(IReadOnlyList<string> names) => this switch
     {
         Merge merge => WrittenPaths.IsMerged(merge.Value, [.. names]),
-        Operations patch => patch.Made.Any(operation => WrittenPaths.IsSet(operation, [.. names])),
-        Update update => update.Tree.Operations.Any(operation => WrittenPaths.IsSet(operation, [.. names])),
+        Operations patch => WrittenPaths.IsSet(patch.Made, [.. names]),
+        Update update => update.Tree.Operations.Any(operation => WrittenPaths.IsSet(operation, [.. names]))
+            || WrittenPaths.IsSet(update.Preparation.Fills, [.. names]),
         _ => false,
     };
+
+    /// <summary>Returns a document with the values that the operations store as they are, whatever they require of a document.</summary>
+    public byte[] Constants() => WrittenPaths.ToDocument(this switch
+    {
+        Operations patch =>
+            from operation in patch.Made
+            where operation.Verb is PatchVerb.Add or PatchVerb.Replace
+            select ((IEnumerable<string>)[.. operation.Path.Tokens], operation.Value!),
+        Update update =>
+            from operation in update.Tree.Operations
+            where operation.Verb is UpdateVerb.Set or UpdateVerb.Push or UpdateVerb.AddToSet
+            select (operation.Path.Steps.Select(step => step.Name), operation.Value),
+        _ => [],
+    });
 
     /// <summary>Returns the new document, or the error.</summary>
     /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>

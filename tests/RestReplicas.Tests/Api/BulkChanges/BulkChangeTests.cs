@@ -116,7 +116,7 @@ public sealed class BulkChangeTests : FolderTest, IAsyncLifetime
         Assert.Equal("""{"deleted":500,"next":null}""", (await _node.Send("DELETE", $"/v1/books?{filter}&all=true")).Is(200).Text);
 
         static void IsUnclear(TestResponse answer) =>
-            answer.IsProblem(400, "invalid-request").AssertDetailContains("500", "'evn'", "'even'");
+            answer.IsProblem(400, "invalid-request").AssertDetailContains("No document", "'evn'", "'even'");
     }
 
     [Fact]

@@ -251,6 +251,50 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
         (await Send("_delete", $$$"""{"{{{path}}}":{"$ne":"x"}}""")).Is(status);
     }
 
+    [Theory]
+    [InlineData("""{"price":null}""", """{"PRICE":7}""", "'PRICE' in place of 'price'")]
+    [InlineData("""{"$or":[{"price":0},{"price":{"$exists":false}}]}""", """{"Price":7}""", "'Price' in place of 'price'")]
+    [InlineData("""{"payment.status":{"$ne":"paid"}}""", """{"Payment":{"status":"paid"}}""", "'Payment.status'")]
+    [InlineData("""{"lines":{"$elemMatch":{"n":null}}}""", """{"lines":[{"n":1},{"N":2}]}""", "'lines.N'")]
+    [InlineData("""{"price":null,"Price":null}""", """{"PRICE":7}""", "'PRICE'")]
+    public async Task A_match_that_has_the_missing_field_in_another_case_needs_all(string where, string document, string fact)
+    {
+        (await Node.Put($"/v1/{_c}/priced", """{"price":9,"Price":9}""")).Is(201);
+        (await Node.Put($"/v1/{_c}/z", document)).Is(201);
+
+        IsRefused(await Send("_delete", where), "'z'", fact);
+
+        (await Node.Send("DELETE", $"/v1/{_c}/z")).Is(204);
+        (await Send("_delete", where)).Is(200);
+    }
+
+    [Theory]
+    [InlineData("""{"PRICE":{"$exists":true},"price":null}""", """ "patch":{"price":0} """, 1)]
+    [InlineData("""{"price":null}""", """ "update":{"$rename":{"PRICE":"price"}} """, 3)]
+    public async Task A_spelling_that_the_request_names_is_no_mistake(string where, string change, int patched)
+    {
+        (await Node.Put($"/v1/{_c}/z", """{"PRICE":7}""")).Is(201);
+
+        Assert.Equal($"{patched}", (await Send("_patch", where, $",{change}")).Is(200).Field("patched"));
+    }
+
+    [Theory]
+    [InlineData(""" "patch":[{"op":"fill","path":"/credits","value":100}] """)]
+    [InlineData(""" "update":{"$fill":[{"op":"fill","path":"/credits","value":100}],"$inc":{"n":1}} """)]
+    public async Task A_fill_may_select_by_the_field_that_it_fills(string change) =>
+        Assert.Equal("2", (await Send("_patch", """{"credits":{"$exists":false}}""", $",{change}")).Is(200).Field("patched"));
+
+    [Theory]
+    [InlineData("""{"n":1,"pinned":{"$ne":true}}""", 200)]
+    [InlineData("""{"n":{"$ne":2},"$or":[{"pinned":false},{"pinned":null}]}""", 200)]
+    [InlineData("""{"lines":{"$elemMatch":{"n":1,"gift":null}}}""", 200)]
+    [InlineData("""{"pinned":{"$ne":true}}""", 400)]
+    [InlineData("""{"$or":[{"n":5},{"pinned":null}]}""", 400)]
+    [InlineData("""{"payment":{"$type":"object"},"payment.note":null}""", 400)]
+    [InlineData("""{"n":1,"pined":{"$ne":true}}""", 400)]
+    public async Task A_declared_field_may_be_missing_everywhere_beside_a_condition_that_narrows(string where, int status) =>
+        (await Send("_delete", where, ""","declared":["n","pinned","lines","payment","payment.note"]""")).Is(status);
+
     private static void IsRefused(TestResponse response, params string[] facts) =>
         response.IsProblem(400, "invalid-request").AssertDetailContains(facts);
 

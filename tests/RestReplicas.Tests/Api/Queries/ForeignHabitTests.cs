@@ -112,7 +112,7 @@ public sealed class ForeignHabitTests(WebNodeFixture fixture) : IClassFixture<We
         var refusal = (await Node.Post($"{_orders}/_delete", $$"""{"where":{{Where}}}""")).IsProblem(400, "invalid-request");
         var confirmed = (await Node.Post($"{_orders}/_delete", $$"""{"where":{{Where}},"all":true}""")).Is(200);
 
-        refusal.AssertDetailContains("None of the 2 documents", "other conditions still apply");
+        refusal.AssertDetailContains("No document has a field", "other conditions still apply");
         Assert.Equal("1", confirmed.Field("deleted"));
     }
 

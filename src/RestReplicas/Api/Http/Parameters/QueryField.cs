@@ -33,6 +33,7 @@ public sealed record QueryField(string Name, QueryFieldType Type, string Example
         ExpiresOnInsert = new("expiresOnInsert", QueryFieldType.Text, "\"12h\""),
         Upsert = new("upsert", QueryFieldType.Flag, "true"),
         Preview = new("preview", QueryFieldType.Flag, "true"),
+        Declared = new("declared", QueryFieldType.Paths, """["deletedAt"]""") { Parameter = ".declared" },
         All = new("all", QueryFieldType.Flag, "true");
 
     /// <summary>The name under which handlers read the field. It is the name that the parameter has in a URL.</summary>

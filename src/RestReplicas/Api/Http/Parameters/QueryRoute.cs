@@ -29,10 +29,12 @@ public sealed record QueryRoute(string Name, IReadOnlyList<QueryField> Fields, I
 
     public static readonly QueryRoute Validate = new("_validate", [QueryField.Schema, .. Selecting, QueryField.Cursor], OfReads);
 
-    public static readonly QueryRoute Delete = new("_delete", [.. Selecting, .. Changing], OfWrites);
+    public static readonly QueryRoute Delete = new("_delete", [.. Selecting, .. Changing, QueryField.Declared], OfWrites);
 
     public static readonly QueryRoute Patch = new(
-        "_patch", [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing, QueryField.Update, QueryField.ArrayFilters], OfWrites);
+        "_patch",
+        [.. Selecting, QueryField.Patch, QueryField.Expires, .. Changing, QueryField.Update, QueryField.ArrayFilters, QueryField.Declared],
+        OfWrites);
 
     public static readonly QueryRoute Update = new(
         "_update",

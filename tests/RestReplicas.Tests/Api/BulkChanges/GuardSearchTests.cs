@@ -1,4 +1,4 @@
-using RestReplicas.Common;
+using RestReplicas.Model.Lists;
 using RestReplicas.Scheduling;
 using RestReplicas.Tests.Api.Consistency;
 using RestReplicas.Tests.Api.History;
@@ -9,7 +9,7 @@ namespace RestReplicas.Tests.Api.BulkChanges;
 /// <summary>When the guard of bulk changes judges, and by which documents.</summary>
 [Collection(WebClusters.Name)]
 [Tier(Tier.Full)]
-public sealed class GuardSampleTests : FolderTest
+public sealed class GuardSearchTests : FolderTest
 {
     private const string NotPro = """{"where":{"plan":{"$ne":"pro"}}}""";
 
@@ -19,10 +19,9 @@ public sealed class GuardSampleTests : FolderTest
     [InlineData("""{"filters":"late=true&stauts[ne]=paid"}""")]
     public async Task A_mistake_gets_no_cursor_if_its_first_match_lies_beyond_the_first_page(string body)
     {
-        var node = await StartWithSmallSample();
+        var node = await StartWithSmallPages();
 
-        // Without any match, only the verdict on an empty page can refuse the request.
-        (await node.PostQuery("c/_delete", body)).IsProblem(400, "invalid-request");
+        Assert.Equal("0", (await node.PostQuery("c/_delete", body)).Is(200).Field("deleted"));
         (await node.Put("/v1/c/z", """{"late":true,"status":"paid"}""")).Is(201);
         for (var attempt = 0; attempt < 2; attempt++)
         {
@@ -34,46 +33,47 @@ public sealed class GuardSampleTests : FolderTest
 
     [Theory]
     [InlineData("a")]
+    [InlineData("d0255x")]
     [InlineData("z")]
-    public async Task A_field_of_only_the_oldest_or_the_newest_document_is_known(string id)
+    public async Task A_field_of_only_one_document_is_known(string id)
     {
-        var node = await StartWithSmallSample();
+        var node = await StartWithSmallPages();
         (await node.Put($"/v1/c/{id}", """{"plan":"pro"}""")).Is(201);
 
+        (await node.PostQuery("c/_delete", """{"where":{"plan":{"$ne":1}}}""")).Is(400).AssertDetailContains($"'{id}' has a string");
         Assert.Equal("500", (await node.PostQuery("c/_delete", NotPro)).Is(200).Field("deleted"));
     }
 
-    [Fact]
-    public async Task A_field_in_the_middle_is_known_by_the_matches_or_by_an_index()
+    [Theory]
+    [InlineData(true, "Open", 400)]
+    [InlineData(false, "open", 200)]
+    public async Task A_search_that_runs_out_of_time_changes_nothing_and_continues(bool byKey, string excluded, int status)
     {
-        const string OfMiddle = """{"where":{".id":{"$prefix":"d025"},"plan":{"$ne":"pro"}},"limit":1}""";
-        var node = await StartWithSmallSample();
-        (await node.Put("/v1/c/d0255", """{"plan":"free"}""")).Is(200);
+        var node = Own(await LongTimeoutNode.Start(Folder, ("Documents:MaxScan", "100")));
+        await node.Fill("c", 1500, """{"state":"done"}""");
+        (await node.Put("/v1/c/z", """{"state":"open"}""")).Is(201);
+        var target = $"/v1/c?state[ne]={excluded}&limit=1&timeout=9000";
+        (string, string)[] key = byKey ? [("Idempotency-Key", "k")] : [];
+        var queries = node.Services.GetRequiredService<QueryRunner>();
+        queries.HelpersOf = SlowPages(queries.HelpersOf);
 
-        (await node.PostQuery("c/_delete", NotPro)).Is(400);
-        Assert.Equal("1", (await node.PostQuery("c/_delete", OfMiddle)).Is(200).Field("deleted"));
-
-        (await node.Put("/v1/c/_indexes/plan", """{"path":"plan"}""")).Is(201);
-        await Eventually.Holds(async () => (await node.Get("/v1/c/_indexes/plan")).Field("state") == "ready");
-        (await node.PostQuery("c/_delete", """{"where":{"plan":{"$ne":1}}}""")).Is(400).AssertDetailContains("'d0255' has a string");
-        Assert.Equal("499", (await node.PostQuery("c/_delete", NotPro)).Is(200).Field("deleted"));
-    }
-
-    [Fact]
-    public async Task A_busy_node_gives_no_verdict_unless_the_first_matches_decide()
-    {
-        const string Mistake = """{"where":{"values.a":{"$ne":1}},"limit":1}""";
-        var node = Own(await LongTimeoutNode.Start(Folder));
-        await node.Fill("c", 2000, $$"""{"plan":"free","values":[{{string.Join(',', Enumerable.Repeat(0, 2000))}}]}""");
-        var seats = node.Services.GetRequiredService<Scheduler>().BriefQueries;
-
-        using (await seats.Take(ClientId.OfKey("other"), seats.Seats, Cancelled))
+        var unfinished = byKey ? 504 : 409;
+        var response = (await node.Send("DELETE", target, null, key)).Is(unfinished);
+        while (response.Status == unfinished)
         {
-            (await node.PostQuery("c/_delete", Mistake)).Is(429);
-            (await node.PostQuery("c/_delete", """{"where":{"values":{"$ne":5}},"limit":1}""")).Is(200);
+            response.AssertDetailContains("changed 0 documents", "still searching");
+            (await node.Get("/v1/c/d0000")).Is(200);
+            response = await node.Send("DELETE", byKey ? target : $"{target}&cursor={response.Field("next")}", null, key);
         }
 
-        (await node.PostQuery("c/_delete", Mistake)).Is(400).AssertDetailContains("1999 documents");
+        response.Is(status);
+        (await node.Get("/v1/c/d0000")).Is(status == 200 ? 404 : 200);
+
+        static Func<ClientId, IScanHelpers> SlowPages(Func<ClientId, IScanHelpers> helpersOf) => client =>
+        {
+            Thread.Sleep(500);
+            return helpersOf(client);
+        };
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class GuardSampleTests : FolderTest
         Assert.Equal("""{"deleted":4001,"next":null}""", (await deleting).Text);
     }
 
-    private async Task<WebNode> StartWithSmallSample()
+    private async Task<WebNode> StartWithSmallPages()
     {
         var node = Own(await LongTimeoutNode.Start(Folder, ("Documents:MaxScan", "100"), ("Documents:MaxPageSize", "100")));
         await node.Fill("c", 500, """{"status":"paid"}""");
