@@ -1,3 +1,4 @@
+using RestReplicas.Client.Filters;
 using RestReplicas.Client.Json;
 using RestReplicas.Client.Patches;
 using RestReplicas.Client.Queries;
@@ -19,12 +20,12 @@ public sealed partial class ReplicaCollection<T>
 
     internal async Task<UndoableDeletion> Delete(QueryParts query, bool all, string? idempotencyKey, CancellationToken cancelled)
     {
-        if (!await MayChange(query, all, written: [], cancelled).ConfigureAwait(false))
+        if (!await MayChange(query, all, cancelled).ConfigureAwait(false))
         {
             return new(Deleted: 0, Request: null);
         }
 
-        var request = WithSelection(new Request(HttpMethod.Delete, _path), query with { IsConfirmed = all });
+        var request = WithSelection(new Request(HttpMethod.Delete, _path), query, all);
         var change = new BulkChange(idempotencyKey);
         var parts = change.SendParts(request, part => SendQuery(part, cancelled), WireFormat.Default.DeletionResponse);
         var deleted = 0L;
@@ -39,66 +40,39 @@ public sealed partial class ReplicaCollection<T>
     internal async Task<PatchResult> Patch(
         QueryParts query, TypedPatch patch, bool all, string? idempotencyKey, CancellationToken cancelled)
     {
-        if (patch.Steps is [] || !await MayChange(query, all, patch.WrittenPaths, cancelled).ConfigureAwait(false))
+        if (patch.Steps is [] || !await MayChange(query, all, cancelled).ConfigureAwait(false))
         {
             return new(Patched: 0, Unfit: 0);
         }
 
         var request = new Request(HttpMethod.Patch, _path) { Body = Encoding.UTF8.GetBytes(patch.Json) };
-        var selecting = WithSelection(request, query with { IsConfirmed = all });
+        var selecting = WithSelection(request, query, all);
         return await PatchAll(selecting, idempotencyKey, part => SendQuery(part, cancelled)).ConfigureAwait(false);
     }
 
-    /// <summary>Throws if the query may select more than is meant. Returns false if it is known to select nothing.</summary>
-    private async Task<bool> MayChange(QueryParts query, bool all, IEnumerable<string> written, CancellationToken cancelled)
+    /// <summary>Throws if the query would not select what it means. Returns false if it is known to select nothing.</summary>
+    private async Task<bool> MayChange(QueryParts query, bool all, CancellationToken cancelled)
     {
-        ChangeGuard.Check(query, all);
-        var mayMatch = !query.IsEmpty && (all || await PassesGuard(query, written, cancelled).ConfigureAwait(false));
+        ChangeChecks.Check(query, all);
         await CheckUndecided(query.ForBulkChange(Format.Untyped), cancelled).ConfigureAwait(false);
-        return mayMatch;
+        return !query.IsEmpty;
     }
 
-    /// <summary>Throws if the query looks mistaken. Returns false if it is known to select nothing.</summary>
-    private async Task<bool> PassesGuard(QueryParts query, IEnumerable<string> written, CancellationToken cancelled)
+    /// <summary>Declares the fields of lambdas to the cluster's guard, because the compiler has checked their names.</summary>
+    private Request WithSelection(Request change, QueryParts query, bool all)
     {
-        foreach (var (documents, reason) in FormGuard.FindSuspects(query, written))
-        {
-            if (await Exists(query.Where(documents)).ConfigureAwait(false))
-            {
-                throw ChangeGuard.Refusal(reason);
-            }
-        }
-
-        var refusal = await ChangeGuard.FindUnknownFields(query, written, Exists).ConfigureAwait(false);
-        if (refusal is not null && await Exists(query).ConfigureAwait(false))
-        {
-            throw refusal;
-        }
-
-        return refusal is null;
-
-        async Task<bool> Exists(QueryParts some) => await FindId(some, cancelled).ConfigureAwait(false) is not null;
-    }
-
-    /// <summary>
-    /// Turns off the cluster's guard if the program says so, and for lambdas that are not simple. <see cref="ChangeGuard"/> judges those.
-    /// </summary>
-    private Request Confirmed(Request change, QueryParts query)
-    {
-        if (change.Query.Parameters is [] && !QueryBody.IsNeeded(change))
+        var typed = all ? query.SentFilter : ChangeChecks.WithoutEmptySearches(query.SentFilter);
+        var selecting = change with { Query = new RequestQuery(query.Given).Where(typed).Where(Format.StrictTypeFilter) };
+        if (query.Given is [] && !QueryBody.IsNeeded(selecting))
         {
             return change with { Query = new(QueryParameter.All, QueryParameter.Of("keep", "indexes")) };
         }
 
-        var hasOnlyStrings = query is { Given.Count: > 0, Predicate.IsTrue: true } && Format.TypeFilter.IsTrue;
-        var plain = change with { Query = WithType(query.PlainFilters) };
-        var isSimple = !QueryBody.IsNeeded(plain) && !plain.Query.HasFilterForMissing && !ChangeGuard.HasEmptySearch(query);
-        var staysGuarded = !query.IsConfirmed && (hasOnlyStrings || isSimple);
-        return staysGuarded ? change : change with { Query = change.Query.Append(QueryParameter.All) };
+        var paths = selecting.Query.Conditions.SelectMany(condition => condition.Leaves()).Cast<FieldTest>().Select(test => test.Path);
+        string[] declared = [.. paths.Where(path => path is not ['.', ..]).Distinct()];
+        var toGuard = declared is [] ? null : QueryParameter.OfPaths(ReservedParameters.Declared, declared);
+        return selecting with { Query = selecting.Query.Append(all ? QueryParameter.All : toGuard) };
     }
-
-    private Request WithSelection(Request change, QueryParts query) =>
-        Confirmed(change with { Query = query.Filters.Where(Format.StrictTypeFilter) }, query);
 
     private async Task<PatchResult> PatchAll(Request request, string? idempotencyKey, Func<Request, Task<Response>> send)
     {

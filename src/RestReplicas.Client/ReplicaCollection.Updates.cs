@@ -68,13 +68,12 @@ public sealed partial class ReplicaCollection<T>
 
     internal async Task<PatchResult> ModifyAll(QueryParts query, TypedUpdate update, bool all, string? key, CancellationToken cancelled)
     {
-        var written = update.Operations.Select(operation => operation.Target.Path);
-        if (update is { Operations: [], Expires: null } || !await MayChange(query, all, written, cancelled).ConfigureAwait(false))
+        if (update is { Operations: [], Expires: null } || !await MayChange(query, all, cancelled).ConfigureAwait(false))
         {
             return new(Patched: 0, Unfit: 0);
         }
 
-        var request = WithSelection(new Request(HttpMethod.Patch, _path), query with { IsConfirmed = all });
+        var request = WithSelection(new Request(HttpMethod.Patch, _path), query, all);
         return await PatchAll(request, key, part => SendUpdate(part, update, cancelled)).ConfigureAwait(false);
     }
 

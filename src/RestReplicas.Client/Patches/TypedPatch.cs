@@ -5,8 +5,6 @@ internal sealed record TypedPatch(IReadOnlyList<PatchStep> Steps)
 {
     public string Json => $"[{string.Join(',', Steps.SelectMany(step => step.Operations))}]";
 
-    public IEnumerable<string> WrittenPaths => Steps.Where(step => !step.IsPreparation).Select(step => step.Path);
-
     /// <summary>Returns a refusal that names the field; null if the refusal is not about a field.</summary>
     public ReplicaStoreException? Explain(ReplicaStoreException refusal)
     {

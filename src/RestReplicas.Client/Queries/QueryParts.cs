@@ -25,9 +25,6 @@ internal sealed record QueryParts(StoredMember Document)
     /// <summary>The filters that the program wrote as strings.</summary>
     public IReadOnlyList<QueryParameter> Given { get; init; } = [];
 
-    /// <summary>Whether the program has passed <c>all</c> to a bulk change.</summary>
-    public bool IsConfirmed { get; init; }
-
     /// <summary>The paths of the fields that the program does not want to read.</summary>
     public IReadOnlyList<string> Omitted { get; init; } = [];
 
@@ -66,9 +63,6 @@ internal sealed record QueryParts(StoredMember Document)
 
     /// <summary>Whether no document can match, so that no request is needed.</summary>
     public bool IsEmpty => Filter.IsFalse;
-
-    /// <summary>The paths that string filters test, and that a matching document may lack.</summary>
-    public IEnumerable<string> GivenPathsHoldingIfMissing => Given.SelectMany(filter => filter.PathsHoldingIfMissing);
 
     /// <summary>Null if the query has no order.</summary>
     public QueryParameter? Sort => Order is [] ? null : QueryParameter.OfPaths("sort", [.. Order.Select(key => key.SignedPath)]);

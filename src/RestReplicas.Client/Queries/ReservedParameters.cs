@@ -6,6 +6,7 @@ namespace RestReplicas.Client.Queries;
 internal static class ReservedParameters
 {
     public const string Preview = "preview";
+    public const string Declared = ".declared";
 
     /// <summary>These stay in the URL of a request that has its query in the body.</summary>
     public static readonly string[] OfRequest = ["consistency", "maxStaleness", "minPosition", "timeout", "acks"];
@@ -13,7 +14,7 @@ internal static class ReservedParameters
     public static readonly string[] OfList =
         [.. OfRequest, ".offset", ".omit", ".sort", ".limit", "sort", "fields", "cursor", "limit", ".at"];
     public static readonly string[] OfSummary = [.. OfList, "group", "sum", "min", "max", ".avg", ".zone"];
-    public static readonly string[] OfChange = [.. OfList, "all", "keep"];
+    public static readonly string[] OfChange = [.. OfList, "all", "keep", Declared];
     public static readonly string[] OfRestore = [.. OfList, "all", Preview, ".until", ".request"];
 
     /// <param name="request">With its query in the URL.</param>

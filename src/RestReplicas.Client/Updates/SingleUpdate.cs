@@ -49,7 +49,7 @@ internal sealed record SingleUpdate
                 "An update of the first match takes no filter in a string. Nothing was changed. Select with a lambda, or use ModifyAsync.");
         }
 
-        ChangeGuard.Check(query, all: true);
+        ChangeChecks.Check(query, all: true);
         return new(query, changes, isUpsert);
     }
 

@@ -40,8 +40,8 @@ public sealed class ContinuationTests
             [
                 """/v1/counters/_summary  {"where":{"owner":{"$like":"o"}}}""",
                 """/v1/counters/_summary  {"where":{"owner":{"$like":"o"}},"cursor":"x"}""",
-                """/v1/counters/_delete mine {"where":{"owner":{"$like":"o"}},"all":true}""",
-                """/v1/counters/_delete mine {"where":{"owner":{"$like":"o"}},"cursor":"x","all":true}""",
+                """/v1/counters/_delete mine {"where":{"owner":{"$like":"o"}},"declared":"owner"}""",
+                """/v1/counters/_delete mine {"where":{"owner":{"$like":"o"}},"cursor":"x","declared":"owner"}""",
             ],
             nodes.Received.Select(got => $"{got.Target} {got.Key} {got.Body}"));
     }

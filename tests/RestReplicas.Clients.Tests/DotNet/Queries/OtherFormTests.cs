@@ -54,6 +54,17 @@ public sealed class OtherFormTests(ServedCluster cluster) : OlderDocumentTest(cl
     }
 
     [Fact]
+    public async Task A_deletion_by_the_initial_value_spares_a_third_spelling()
+    {
+        var products = await Given<Product>("""{"STOCK":7}""", """{"stock":9}""");
+
+        var error = await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(products.Where(p => p.Stock == 0)));
+
+        Assert.Contains("'STOCK' in place of 'stock'", error.Message, StringComparison.Ordinal);
+        Assert.Equal(2, (await Stored()).Count);
+    }
+
+    [Fact]
     public async Task A_third_spelling_is_unreadable_until_it_is_renamed()
     {
         var products = await Given<Product>("""{"STOCK":7}""");
