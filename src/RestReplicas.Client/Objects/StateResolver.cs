@@ -18,7 +18,7 @@ internal sealed class StateResolver : IJsonTypeInfoResolver
         Discarded = new HashSet<string>(store.DiscardedProperties);
         RefusesWrites = store.PreserveStoredValues;
         RefusesReads = store.PreserveStoredValues || store.ThrowOnDroppedValues;
-        
+
         // A merge patch, or another program, may put a discriminator after other fields.
         Reading = new(source) { TypeInfoResolver = this, AllowOutOfOrderMetadataProperties = true };
         Writing = new(source) { TypeInfoResolver = new WriteResolver(this), IncludeFields = source.IncludeFields || RefusesWrites };

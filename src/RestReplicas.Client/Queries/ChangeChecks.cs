@@ -4,10 +4,9 @@ using static RestReplicas.Client.Filters.Condition;
 namespace RestReplicas.Client.Queries;
 
 /// <summary>Refuses the changes by query that are mistaken whatever the documents are. The cluster's guard judges the others.</summary>
-internal static class ChangeChecks
+internal static partial class ChangeChecks
 {
     private const string Confirm = "Nothing was changed. If you mean that, pass all: true; other conditions still apply.";
-    private const string EmptyPrefix = """{"$prefix":""}""";
 
     public static void Check(QueryParts query, bool all)
     {
@@ -32,7 +31,7 @@ internal static class ChangeChecks
     public static Condition WithoutEmptySearches(Condition filter) => filter.Replace(leaf => (FieldTest)leaf switch
     {
         { Operator: FilterOperator.ElemMatch } any =>
-            any with { Operand = any.Operand.Replace(EmptyPrefix, """{"$type":"string"}""", StringComparison.Ordinal) },
+            any with { Operand = EmptyPrefixInJson().Replace(any.Operand, @"""$$type"":""string""") },
         var test => IsEmptySearch(test) ? FieldTest.HasType(test.Path, "string") : test,
     });
 
@@ -61,7 +60,11 @@ internal static class ChangeChecks
     private static bool IsEmptySearch(FieldTest test) => test.Operator switch
     {
         FilterOperator.Prefix or FilterOperator.Gte => test.Operand == "\"\"",
-        FilterOperator.ElemMatch => test.Operand.Contains(EmptyPrefix, StringComparison.Ordinal),
+        FilterOperator.ElemMatch => test.Operand.Contains("""{"$prefix":""}""", StringComparison.Ordinal),
         _ => false,
     };
+
+    /// <summary>An object cannot have <c>$type</c> twice.</summary>
+    [GeneratedRegex(@"(?<=[{,])(?<!""\$type""[^{}]*)""\$prefix"":""""(?![^{}]*""\$type"")")]
+    private static partial Regex EmptyPrefixInJson();
 }

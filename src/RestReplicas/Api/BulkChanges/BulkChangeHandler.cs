@@ -194,7 +194,7 @@ public sealed class BulkChangeHandler(
         var bulkChange = new BulkChange(list.Query, operation, isLimited ? list.Query.Limits.Documents : int.MaxValue)
         {
             MustFinish = !isLimited && !list.AcceptsPart(context.Request),
-            AcceptsPart = list.AcceptsPart(context.Request),
+            AcceptsPart = PreferHeader.AcceptsPart(context.Request),
             ListRules = rules.List,
             PatchHash = patchHash,
         };

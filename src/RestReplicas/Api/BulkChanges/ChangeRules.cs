@@ -170,7 +170,8 @@ internal sealed class ChangeRules(QueryRequest list, bool meansAll, BulkPatch? p
     /// </summary>
     private Rule? OfOtherKind(string parameter, GuardedCondition condition)
     {
-        if (condition is { IsNegated: true, IsExclusion: false } && Declared.Include(condition))
+        var testsType = condition is { IsNegated: true, IsExclusion: false, IsComparison: false } or { Field.Path.Names: [.., ['$', ..]] };
+        if (testsType && Declared.Include(condition))
         {
             return null; // a typed client tests for types that it does not expect
         }

@@ -51,10 +51,14 @@ internal sealed class DeclaredFields(IEnumerable<FieldPath> paths)
     private static bool HoldsIfMissing(Filter.Field field) =>
         field.Test is ValueTest.InRanges ranges && ranges.Include([(byte)ValueKey.Kind.Missing]);
 
-    /// <summary>A test for the object around a field, or for a discriminator such as <c>$type</c>, narrows nothing.</summary>
+    /// <summary>A test for any string, for any object, or for a discriminator such as <c>$type</c>, narrows nothing.</summary>
     private static bool DescribesShape(Filter.Field field) =>
-        field.Path.Names is [['$', ..]]
-        || (field.Test is ValueTest.InRanges { Ranges: [var only] } && only.From is [(byte)ValueKey.Kind.Object]);
+        field.Path.Names is [['$', ..]] || IsOfType(field.Test, ValueKey.Kind.Object) || IsOfType(field.Test, ValueKey.Kind.String);
+
+    private static bool IsOfType(ValueTest test, ValueKey.Kind kind) =>
+        test is ValueTest.InRanges { Ranges: [var only] }
+        && only.From.AsSpan().SequenceEqual(KeyRange.OfType(kind).From)
+        && only.To.AsSpan().SequenceEqual(KeyRange.OfType(kind).To);
 
     private static List<Filter.Field[]> InAll(IEnumerable<List<Filter.Field[]>> parts) => parts.Aggregate(
         (List<Filter.Field[]>)[[]], (sets, part) => Distinct(sets.SelectMany(set => part.Select(other => set.Union(other).ToArray()))));

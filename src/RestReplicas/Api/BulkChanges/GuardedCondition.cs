@@ -18,6 +18,9 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
     /// <summary>Whether the condition is a <c>$ne</c> or a <c>$nin</c>.</summary>
     public bool IsExclusion { get; private init; }
 
+    /// <summary>Whether the condition tests for less or greater.</summary>
+    public bool IsComparison { get; private init; }
+
     /// <summary>Whether it excludes the string that Python puts into a URL for a Boolean.</summary>
     public bool HasCapitalBoolean { get; private init; }
 
@@ -113,6 +116,7 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
                 Spelt = KindClassifier.Union(same.Select(condition => condition.Spelt)),
                 HoldsIfMissing = same.All(condition => condition.HoldsIfMissing),
                 IsExclusion = same.All(condition => condition.IsExclusion),
+                IsComparison = same.Any(condition => condition.IsComparison),
                 IsStoredByPatch = same.All(condition => condition.IsStoredByPatch),
             };
         return ofValues.Concat(byIsValue[false].SelectMany(part => In(part, isNegated: true, above, patched)));
@@ -131,6 +135,7 @@ internal sealed record GuardedCondition(Filter.Field Field, ValueKinds Kinds, bo
         return new(judged, KindClassifier.Of(field.Test), isNegated, HoldsIfMissing: canBeMissing && passesMissing != isNegated)
         {
             IsExclusion = isExclusion,
+            IsComparison = field.Test is ValueTest.InRanges { IsComparison: true },
             IsStoredByPatch = KindClassifier.Of(unstored) == ValueKinds.None,
             Spelt = KindClassifier.Union(points?.Ranges.Select(KindClassifier.SpeltBy) ?? []),
             HasCapitalBoolean = points is not null && CapitalBooleans.Any(key => points.Include(key)),

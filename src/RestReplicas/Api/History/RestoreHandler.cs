@@ -3,6 +3,7 @@ using RestReplicas.Api.BulkChanges;
 using RestReplicas.Api.Consistency;
 using RestReplicas.Api.Errors;
 using RestReplicas.Api.Http.Bodies;
+using RestReplicas.Api.Http.Headers;
 using RestReplicas.Api.Http.Parameters;
 using RestReplicas.Api.Limits;
 using RestReplicas.Api.Queries;
@@ -82,7 +83,7 @@ public sealed class RestoreHandler(
         var bulkChange = new BulkChange(past, new BulkRestore(scope, node, reader, restorePoints), maxDocuments)
         {
             MustFinish = !list.AcceptsPart(context.Request) && (isPreview || !isLimited),
-            AcceptsPart = list.AcceptsPart(context.Request),
+            AcceptsPart = PreferHeader.AcceptsPart(context.Request),
             ListRules = rules.List,
         };
         var answer = isPreview

@@ -15,7 +15,7 @@ public sealed record BulkChange(DocumentQuery Query, BulkOperation Operation, in
 
     public GuardedQuery Guarded => new(Query, ListRules);
 
-    /// <summary>Whether the client follows cursors, so that a response may end before the guard has.</summary>
+    /// <summary>Whether the client has asked for parts by its header, so that a success may come before the guard has finished.</summary>
     public bool AcceptsPart { get; init; }
 
     /// <summary>Whether the client has not asked for parts, so that the request fails unless it does all that was asked.</summary>

@@ -80,6 +80,10 @@ public sealed class VersionFinder(Node node, PeerClient peers, DocumentReader re
         {
             Verdict.Refused(var parameter, var detail) => new RefusedFilter(parameter, detail),
             Verdict.Passed => null,
+            Verdict.Unfinished { Place.After: not "" } => new RefusedFilter(
+                "timeout",
+                "The guard has not finished its search for a mistake in the filters, so nothing was erased. Allow more milliseconds with "
+                + "timeout in the URL, such as timeout=60000, or confirm the filters with \"all\": true."),
             _ => throw new NoTurnException(),
         };
 }

@@ -102,7 +102,8 @@ internal sealed class FirstMatchSearch(
     /// <summary>Returns a document as the update will leave it.</summary>
     private StoredDocument Predict(StoredDocument before)
     {
-        if (update.Template.Patch.Apply(before.Body, limits, reader.Collation, WorkBudget.OfBytes(limits.MaxPatchWork)).Body is not { } body)
+        var work = WorkBudget.OfBytes(limits.MaxPatchWork);
+        if (update.Template.Patch.Apply(before.Body, limits, reader.Collation, work).Body is not { } body)
         {
             return before;
         }

@@ -1,5 +1,4 @@
 using RestReplicas.Common;
-using RestReplicas.Documents.BulkChanges;
 using RestReplicas.Scheduling;
 using RestReplicas.Storage.Reader;
 using RestReplicas.Storage.Rows;

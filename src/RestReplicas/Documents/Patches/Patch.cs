@@ -127,7 +127,8 @@ public abstract record Patch
 
     /// <summary>Returns the new document, or the error.</summary>
     /// <exception cref="WorkBudgetException">The patch takes too much work.</exception>
-    public (byte[]? Body, PatchError? Fault) Apply(ReadOnlyMemory<byte> document, DocumentOptions limits, Collation collation, WorkBudget work)
+    public (byte[]? Body, PatchError? Fault) Apply(
+        ReadOnlyMemory<byte> document, DocumentOptions limits, Collation collation, WorkBudget work)
     {
         work.Read(document.Length);
         var before = EditableValue.Of(document);

@@ -52,6 +52,9 @@ public sealed class QueryDeletionTests(ServedCluster cluster) : TypedCallTest(cl
         await Assert.ThrowsAsync<InvalidOperationException>(() =>
             Delete(articles.Where(a => a.Name.Contains(text) || a.Odd.Contains(text))));
 
+        await Assert.ThrowsAsync<ReplicaStoreException>(() => Delete(withNote.Where(a => a.Rank == null)));
+
+        Assert.Equal(0, await Delete(articles.Where(a => a.Limit == 1 && a.Tags.Any(t => t.StartsWith(text) && t != "x"))));
         Assert.Equal(1, await Delete(withNote.Where(a => a.Limit == 1)));
         Assert.Equal(1, await withNote.DeleteAsync(all: true, cancellationToken: Cancelled));
         Assert.Equal(1, await articles.Query().CountAsync(Cancelled));

@@ -291,6 +291,8 @@ public sealed class GuardRuleTests(WebNodeFixture fixture) : IClassFixture<WebNo
     [InlineData("""{"pinned":{"$ne":true}}""", 400)]
     [InlineData("""{"$or":[{"n":5},{"pinned":null}]}""", 400)]
     [InlineData("""{"payment":{"$type":"object"},"payment.note":null}""", 400)]
+    [InlineData("""{"owner":{"$type":"string"},"pinned":{"$ne":true}}""", 400)]
+    [InlineData("""{"n":{"$not":{"$gte":"5"}}}""", 400)]
     [InlineData("""{"n":1,"pined":{"$ne":true}}""", 400)]
     public async Task A_declared_field_may_be_missing_everywhere_beside_a_condition_that_narrows(string where, int status) =>
         (await Send("_delete", where, ""","declared":["n","pinned","lines","payment","payment.note"]""")).Is(status);

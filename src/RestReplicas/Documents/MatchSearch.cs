@@ -1,7 +1,7 @@
 using RestReplicas.Storage.Queries;
 using RestReplicas.Storage.Reader;
 
-namespace RestReplicas.Documents.BulkChanges;
+namespace RestReplicas.Documents;
 
 /// <summary>
 /// Reads the pages of one request's bulk change, and adds up their cost. Steps go by id, so each would search a whole range of an index
