@@ -163,7 +163,7 @@ internal sealed class BulkChangeAttempt(
         try
         {
             var deadline = Deadline.After(attempt.Deadline.Remaining * 2 / 3);
-            verdict = await guard.Judge(attempt.Caller.Client, progress.BulkChange.Guarded, start, deadline);
+            verdict = await guard.Judge(attempt.Caller.Client.ForSteps(), progress.BulkChange.Guarded, start, deadline);
         }
         catch (Exception e) when (ReadFailures.IsRefusal(e))
         {
